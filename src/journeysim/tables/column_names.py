@@ -13,6 +13,7 @@ import yaml
 
 from journeysim.errors import InputError
 from journeysim.files import write_atomically
+from journeysim.language import describe_os_error, lazy_format
 
 CUSTOM_NAMES_FILE = "journeysim-columns.yaml"
 """The file in a records folder that holds the user's own column names."""
@@ -151,7 +152,9 @@ def _read_custom_document(path: Path) -> Mapping[str, Any]:
     try:
         document = yaml.safe_load(path.read_text(encoding="utf-8"))
     except (OSError, ValueError, RecursionError, yaml.YAMLError) as error:
-        reason = (str(error).splitlines() or [""])[0]
+        reason = describe_os_error(error) if isinstance(error, OSError) else lazy_format("invalid {}", "YAML")
+        if mark := getattr(error, "problem_mark", None):
+            reason = lazy_format("{} in line {}", reason, mark.line + 1)
         raise InputError.at(str(path), "the file of column names cannot be read", reason) from None
     if not isinstance(document, dict) or not all(isinstance(part, dict) for part in document.values()):
         hint = "for example tickets: {need: Reason}"

@@ -250,7 +250,7 @@ ratings:
 steps:
   case: >-
     case, case id, case concept name, case key, trace, process id, application id, order id, file number,
-    vorgang, 流程编号, 案件编号, case number, case no, case nr, trace id, process instance, process instance id,
+    vorgang, fall, fall id, 流程编号, 案件编号, case number, case no, case nr, trace id, process instance, process instance id,
     application number, application no, claim id, loan id, 申请编号, 工单号, 工单编号
   activity: >-
     activity, activity name, activity id, activity en, concept name, task, task name, step, touchpoint,

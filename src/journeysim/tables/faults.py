@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
@@ -57,6 +58,8 @@ def convert_read_errors() -> Iterator[None]:
     try:
         yield
     except OSError as error:
+        if type(error) is OSError and error.errno in (None, errno.EINVAL):  # a truncated Parquet file
+            raise DamagedFileError from None
         raise DataFileError("file", "the data file cannot be read", describe_os_error(error)) from None
     except (pl.exceptions.PolarsError, pl.exceptions.PanicException, ValueError):
         raise DamagedFileError from None

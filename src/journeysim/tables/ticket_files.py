@@ -379,11 +379,13 @@ class TicketFileReader(LogFileReader):
     def _raise_missing_arrival(self) -> None:
         known = ", ".join(f"{self.names[key]} ({key})" for key in TIMESTAMP_ROLES if key in self.names)
         problem = "the records do not say when customers arrived"
-        hint = (
+        hint = gettext_noop(
             "export the time each ticket was issued or the waiting time; if a column already has the "
             "arrival time, add --column arrived=NAME"
         )
-        raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
+        cases = gettext_noop("if each row is a step of a case, add --column case=NAME --column activity=NAME")
+        hints = join_messages([lazy_format(hint), lazy_format(cases)])
+        raise DataFileError("arrived", problem, lazy_format("only {}", known), hints)
 
     def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
         """Raise `DataFileError` if talk time nearly always equals total time in a call log.

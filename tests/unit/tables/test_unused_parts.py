@@ -114,6 +114,29 @@ def test_a_list_of_customers_is_never_read_in_another_layout(answers):
     assert named.parameters == known.parameters
 
 
+def test_unknown_answers_and_headings_of_customers_are_refused_by_name(tmp_path):
+    rows = "".join(f"{5 + n},{'AB'[n % 2]}\n" for n in range(40))
+    with pytest.raises(InputError, match=r"customer left is required, found A in column churned.*1 or 0"):
+        fit_churn(write(tmp_path, f"tenure_months,churned\n{rows}"))
+    file = write(tmp_path, "Span,Weg\n" + rows.replace("A", "yes").replace("B", "no"))
+    with pytest.raises(InputError, match="--column tenure=NAME --column churned=NAME"):
+        fit_churn(file)
+    named = fit_churn(file, period="month", columns={"tenure": "Span", "churned": "Weg"})
+    assert named.records[0].customers["churned"].sum() == 20
+
+
+def test_steps_with_unknown_headings_are_refused_with_the_flags_for_a_log_of_cases(tmp_path):
+    text = write_steps(tmp_path, "Start,End", f"{START},{END}").read_text().replace("Case ID", "Dossier")
+    with pytest.raises(InputError, match="--column case=NAME --column activity=NAME"):
+        read_log(write(tmp_path, text))
+
+
+def test_a_faulty_file_of_column_names_gets_no_librarys_message(tmp_path):
+    write(tmp_path, "tickets:\n  need: [Reason\n", "journeysim-columns.yaml")
+    with pytest.raises(InputError, match="found invalid YAML in line 3"):
+        read_log(write(tmp_path, "arrived,started\n2027-03-15 09:00,2027-03-15 09:05\n"))
+
+
 def test_a_customer_table_names_other_rows_and_the_column_of_a_bad_cell(tmp_path):
     text = "Our branch\nmonth,customers,closed,\n2027-01,900,9,a\n2027-02,,8,b\n"
     text += "2027-03,880,9,c\n2027-04,,,d\nBy Li\n"

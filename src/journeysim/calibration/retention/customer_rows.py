@@ -83,6 +83,11 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     ids, tenure = table.find("id"), table.find("tenure", lambda at: table.has_numbers(at, parse_duration))
     if left is tenure is None and flag is not None:
         left = table.find("last_seen", table.has_dates)
+    if left is flag is None and tenure is not None:  # two unknown answers are refused below, by name
+        flag = table.find(
+            "churned", lambda at: not table.has_numbers(at) and len(table.sample_cells(at)) == 2
+        )
+        means_leaving = True
     has_open_ends = left is not None and _has_open_ends(table, joined, left)
     if flag is None and not has_open_ends and None in (left, ids):
         return None

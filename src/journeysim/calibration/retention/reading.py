@@ -193,7 +193,7 @@ def _explain_refusal(header: Sequence[Cell]) -> DataFileError:
         (
             "give each customer's dates of joining and leaving, or tenure_months and churned; or a cohort "
             "table; or month, customers_start and closed. Name other headings with --column, as in --column "
-            "left=NAME"
+            "left=NAME, or --column tenure=NAME --column churned=NAME"
         ),
     )
     has_time = re.search("tenure|duration|months|years|join|open|start|开户|在网|户龄", words)

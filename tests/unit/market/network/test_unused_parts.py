@@ -78,6 +78,7 @@ def test_pajek_keeps_weights_banks_and_unmentioned_vertices(tmp_path):
         ("a.txt", '{"nodes": [1, 2], "links": [[1, 2]]}', "edge list"),
         ("a.xml", '<?xml version="1.0"?>\n<graph><node id="1"/></graph>', "edge list"),
         ("a.graphml", "<graphml>\n<graph>\n</graphml>", "cannot be read, found invalid GraphML in line 3"),
+        ("a.parquet", "PAR1xx", "cannot be read, hint: it may be damaged"),
         ("a.gml", "graph [ edge [ source 1 target 2 ] ]", "found invalid GML, hint: it may be damaged"),
     ],
 )
@@ -93,6 +94,7 @@ TWICE = EDGES * 2
 TABLES = {
     "title.csv": ("Our club\nfrom,to\n" + EDGES.replace(" ", ",") + "Total,\n", '"Our club", "Total"'),
     "headings.txt": (f"# a club\n{TWICE}old friends\n{EDGES}END\n", '"# a club", "old friends", "END"'),
+    "label.txt": (f"Nodes: 4\n{EDGES}", '"Nodes: 4"'),
     "size.mtx": (f"%%MatrixMarket\n7 9 4\n{EDGES}", '"%%MatrixMarket", "7 9 4"'),
     "keys.edgelist": (EDGES.replace("\n", " {'weight': 2, 'since': 3}\n"), "since"),
     "sheets.xlsx": (workbook([["read me"]], [[*tie] for tie in STAR]), "sheet Sheet1"),
