@@ -17,11 +17,11 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
-from journeysim.compiled import PersonArray, SignArray, market_loops
+from journeysim.compiled import PersonArray, SignArray, market_loops, month_passes
 from journeysim.market.customers.satisfaction import VisitReaction, Visits
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import ReputationRules
-from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, Integers, StoryBatch
+from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, StoryBatch
 from journeysim.units import BoolArray, IntArray
 
 
@@ -69,9 +69,8 @@ class CombinedExposures:
     # Numbers of person-to-person exposures that came from the original sender, and that were relayed.
     first_hand_count: int
     relayed_count: int
-    # The month's stories, and the story of each person-to-person exposure.
-    stories: StoryBatch | None = None
-    story: Integers | None = None
+    stories: StoryBatch | None = None  # the month's stories
+    told: IntArray | None = None  # shape (stories,), the person-to-person exposures of each story
 
     @classmethod
     def from_exposures(
@@ -84,14 +83,16 @@ class CombinedExposures:
         )
         bank, sign = np.empty(recipient.size, dtype=np.int32), np.empty(recipient.size, dtype=np.int8)
         strong, end = np.zeros(recipient.size, dtype=np.bool_), story.size
-        bank[:end], sign[:end] = stories.bank.take(story), stories.sign.take(story)
+        told = month_passes.label_exposures(
+            bank, sign, np.ascontiguousarray(story, np.int32), stories.bank, stories.sign
+        )
         if exposures.strong is not None:
             strong[:end] = exposures.strong
         for each in broadcasts:
             rows = slice(end, end := end + each.readers.size)
             bank[rows], sign[rows] = each.bank.repeat(each.readers.shape[1]), each.sign
         relayed = 0 if exposures.hops is None else int(np.count_nonzero(exposures.hops > 1))
-        return cls(recipient, bank, sign, strong, story.size - relayed, relayed, stories, story)
+        return cls(recipient, bank, sign, strong, story.size - relayed, relayed, stories, told)
 
 
 def update_reputation(state: State, exposures: CombinedExposures, rules: ReputationRules) -> None:

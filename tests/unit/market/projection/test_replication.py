@@ -87,9 +87,8 @@ def test_rival_with_a_map_has_its_own_visit_history():
 def test_score_sample_draws_by_segment_and_estimates_harm():
     harm = np.array([[0.3, 0, 0, 0.3, 0], [0.2, 0, 0, 0, 0], [0, 0, 0, 0, 0]])
     sample = ScoreSample(np.array([-0.5, 0.2, 0.5, -0.6, 0.7]), harm, np.array([0, 0, 0, 2, 2]))
-    assert_array_equal(
-        sample.sample_rows(np.array([0.1, 0.9, 0.1, 0.9]), np.array([0, 0, 2, 1])), [0, 2, 3, 4]
-    )
+    rows, _, _ = sample.resample(np.array([0.1, 0.9, 0.1, 0.9]), np.arange(4), np.array([0, 0, 2, 1]))
+    assert_array_equal(rows, [0, 2, 3, 4])
     assert_allclose(sample.estimate_harm(np.array([0.3, -0.8])), [[0, 0.6], [0, 0.2], [0, 0]])
 
 
