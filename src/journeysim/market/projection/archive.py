@@ -1,0 +1,166 @@
+"""The state of a market as an archive of arrays and JSON, which runs no code when it is read.
+
+The settings from which the state was simulated, such as maps, are not written. The archive refers to their
+parts by position, and the reader supplies equal settings. A dataclass field with the metadata
+``{"archived": False}`` is read back as its default.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import sys
+import zipfile
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import fields, is_dataclass
+from typing import Any
+
+import numpy as np
+from pydantic import BaseModel
+
+from journeysim.branch import CaseTotals, Catchment, DrawId, PendingContacts, RandomStreams
+from journeysim.journey import Journey
+
+_BRANCH_CLASSES = (CaseTotals, Catchment, DrawId, PendingContacts, RandomStreams)
+"""The classes besides the market's own that hold plain data. Open cases do not, as they refer to plans."""
+_CONTAINERS = {kind.__name__: kind for kind in (list, tuple, set, frozenset)}
+_MAPPINGS = {"dict": dict, "Counter": Counter}
+_SCALARS = (bool, int, float, str, type(None))
+
+
+class _NotDataError(Exception):
+    """Raised for an object that an archive cannot hold."""
+
+
+def write_archive(state: object, settings: object) -> bytes | None:
+    """Return the archive of a state, or None if the state has a part that is not plain data."""
+    writer, file = _Writer(settings), io.BytesIO()
+    try:
+        root = writer.encode(state)
+    except _NotDataError:
+        return None
+    index = json.dumps([writer.nodes, root], separators=(",", ":")).encode()
+    np.savez(file, np.frombuffer(index, dtype=np.uint8), *writer.arrays)
+    return file.getvalue()
+
+
+def read_archive(archive: bytes, settings: object) -> object:
+    """Return the state in an archive, or None if it is damaged, which its checksums reveal."""
+    objects = [*_iter_parts(settings)]
+
+    def decode(value: Any) -> Any:
+        if not isinstance(value, list):
+            return value
+        return tuple(map(decode, value[1:])) if value[0] is None else objects[value[0]]
+
+    try:
+        with zipfile.ZipFile(
+            io.BytesIO(archive)
+        ) as zipped:  # a checksum is tested only on reading to the end
+            arrays = [
+                np.load(io.BytesIO(zipped.read(name)), allow_pickle=False) for name in zipped.namelist()
+            ]
+        nodes, root = json.loads(arrays[0].tobytes())
+        for kind, *parts in nodes:
+            objects.append(_build(kind, [*map(decode, parts)], arrays))
+        return decode(root)
+    except Exception:  # noqa: BLE001 -- damage can show as almost any error
+        return None
+
+
+def _iter_parts(value: object) -> Iterator[object]:
+    """Yield some settings and all their parts, down to whole maps and in an order that never varies."""
+    yield value
+    if is_dataclass(value) or (isinstance(value, BaseModel) and not isinstance(value, Journey)):
+        value = _get_fields(value)
+    if isinstance(value, Mapping | list | tuple):
+        for part in value.values() if isinstance(value, Mapping) else value:
+            if type(part) not in _SCALARS:
+                yield from _iter_parts(part)
+
+
+class _Writer:
+    """An encoder of objects as nodes, each of which refers only to settings and to earlier nodes."""
+
+    def __init__(self, settings: object) -> None:
+        self.nodes: list[list[Any]] = []
+        self.arrays: list[Any] = []
+        self._objects = [*_iter_parts(settings)]  # which also keeps their ids from being reused
+        self._positions = {id(each): position for position, each in enumerate(self._objects)}
+
+    def encode(self, value: Any) -> Any:
+        """Return a scalar itself, a tuple as ``[None, *parts]`` and any other object as ``[position]``."""
+        if type(value) in _SCALARS:
+            return value
+        if id(value) not in self._positions:
+            if type(value) is tuple:
+                return [None, *map(self.encode, value)]
+            kind, parts = self._take_apart(value)
+            self.nodes.append([kind, *map(self.encode, parts)])
+            self._positions[id(value)] = len(self._objects)
+            self._objects.append(value)
+        return [self._positions[id(value)]]
+
+    def _take_apart(self, value: Any) -> tuple[str, list[Any]]:
+        kind = type(value)
+        if isinstance(value, np.ndarray | np.generic) and not value.dtype.hasobject:
+            self.arrays.append(value)
+            return "array", [len(self.arrays), isinstance(value, np.generic)]
+        if kind in _MAPPINGS.values():
+            return kind.__name__, [*value, *value.values()]
+        if kind is range:
+            return "range", [value.start, value.stop, value.step]
+        if kind in _CONTAINERS.values():
+            return kind.__name__, [*value]
+        name = f"{kind.__module__}:{kind.__name__}"
+        if _find_class(name) is not kind:
+            raise _NotDataError(name)
+        if isinstance(value, BaseModel):
+            return name, [_get_fields(value), value.model_fields_set, value.__pydantic_private__]
+        if isinstance(value, tuple):
+            return name, [*value]
+        return name, [_get_fields(value) if is_dataclass(value) else vars(value)]
+
+
+def _get_fields(value: Any) -> dict[str, Any]:
+    """Return the fields of a model or a dataclass, without its cached properties."""
+    if isinstance(value, BaseModel):
+        return {name: getattr(value, name) for name in type(value).model_fields}
+    archived = (each.name for each in fields(value) if each.metadata.get("archived", True))
+    return {name: getattr(value, name) for name in archived}
+
+
+def _find_class(name: str) -> type[Any]:
+    """Return the class of a name in an archive, which must be one of ours that holds plain data."""
+    module, _, short = name.partition(":")
+    kind = getattr(sys.modules.get(module), short, None)
+    if isinstance(kind, type):
+        is_data = is_dataclass(kind) or issubclass(kind, BaseModel | tuple)
+        if kind in _BRANCH_CLASSES or (is_data and kind.__module__.startswith("journeysim.market.")):
+            return kind
+    raise _NotDataError(name)
+
+
+def _build(kind: str, parts: list[Any], arrays: list[Any]) -> object:
+    """Return the object that `_Writer` took apart."""
+    if kind == "array":
+        return arrays[parts[0]][()] if parts[1] else arrays[parts[0]]
+    if kind in _MAPPINGS:
+        return _MAPPINGS[kind](dict(zip(parts[: len(parts) // 2], parts[len(parts) // 2 :], strict=True)))
+    if kind == "range":
+        return range(*parts)
+    if kind in _CONTAINERS:
+        return _CONTAINERS[kind](parts)
+    cls = _find_class(kind)
+    if issubclass(cls, BaseModel):
+        model = cls.model_construct(parts[1], **parts[0])
+        object.__setattr__(model, "__pydantic_private__", parts[2])
+        return model
+    if issubclass(cls, tuple):
+        return cls(*parts)
+    if is_dataclass(cls):
+        return cls(**parts[0])
+    built = object.__new__(cls)
+    vars(built).update(parts[0])
+    return built
