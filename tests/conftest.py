@@ -26,6 +26,9 @@ settings.register_profile("same", derandomize=True, deadline=None, print_blob=Tr
 settings.register_profile("explore", derandomize=False, deadline=None, max_examples=1000)
 settings.load_profile("same")
 
+# Many tests simulate a scenario twice and compare. The tests of reuse switch it on, with their own cache.
+os.environ["JOURNEYSIM_NO_REUSE"] = "1"
+
 # Pin each pytest-xdist worker, and the commands it starts, to one core. Otherwise its simulations would start
 # processes on cores that the other workers are using.
 if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):

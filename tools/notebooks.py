@@ -52,7 +52,7 @@ def execute_notebook(path: Path, checks: str = "") -> Any:
     notebook.cells.append(nbformat.v4.new_code_cell(checks))  # type: ignore[no-untyped-call]
     client = NotebookClient(notebook, timeout=CELL_TIMEOUT_S, kernel_name="python3", record_timing=False)
     with tempfile.TemporaryDirectory() as folder:
-        client.execute(cwd=folder)
+        client.execute(cwd=folder, env=os.environ | {"JOURNEYSIM_NO_REUSE": "1"})  # as in the tests
     notebook.cells.pop()
     # Warnings name the bundled files by their full paths, which differ between machines.
     text = json.dumps(notebook).replace(json.dumps(f"{ROOT}{os.sep}").strip('"'), "")

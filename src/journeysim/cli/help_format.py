@@ -21,7 +21,7 @@ _VERBATIM_MARKER = "\b"
 
 _EXECUTION_FLAGS = {
     "--replications", "--confirm-replications", "--min-replications", "--max-replications", "--time-limit",
-    "--seed", "--jobs", "--cluster", "--engine", "--runs-dir", "--resume",
+    "--seed", "--jobs", "--cluster", "--engine", "--runs-dir", "--resume", "--no-reuse",
 }  # fmt: skip
 """The flags that say how to simulate rather than what."""
 

@@ -57,7 +57,7 @@ def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tu
     """
     names: dict[date, tuple[str, ...]] = {}
     for days in dict.fromkeys(changed.values()):
-        for day in days.dates:
+        for day in sorted(days.dates):
             names[day] = (*names.get(day, ()), days.name)
     return names
 

@@ -1,0 +1,191 @@
+"""The reuse of earlier runs, so that a second question costs only its new options.
+
+An option's replications are copied from a saved run, or from an earlier run of this process, in which it has
+the same key (see `option_keys`). In a market, the other options start from the stored baseline if a cache
+still has it. Whatever is missing or unreadable is simulated, with identical results.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import NamedTuple
+
+import polars as pl
+
+from journeysim.branch import Metric
+from journeysim.language import _, join_with_commas, translate_lazy, translate_name, translate_plural
+from journeysim.market import NPV_MONTHS, MarketOption
+from journeysim.market.projection.option_costs import BEFORE_COSTS, reapply_option_costs
+from journeysim.running.caches import MEMORY, FolderCache, MemoryCache, get_limit_bytes
+from journeysim.running.earlier_results import UNUSABLE, iter_earlier_results
+from journeysim.running.option_keys import compute_run_keys
+from journeysim.running.processes import is_on_cluster
+from journeysim.running.store import Chunk
+from journeysim.running.tasks import (
+    ChunkResult,
+    EarlierWork,
+    MarketTask,
+    SerialisedTasks,
+    deserialise_task,
+)
+from journeysim.scenario import Scenario, compute_run_id
+
+_MAX_ARCHIVE_BYTES = 10**8
+"""A larger baseline is not stored, because every worker would hold several copies of it for a moment."""
+_MAX_NAMED_OPTIONS = 5
+
+
+@dataclass
+class Reuse:
+    """Where a command looks for earlier runs, and what it has taken from them so far."""
+
+    runs_folder: Path | None  # None for a run that is not saved, which writes no cache either
+    simulations: dict[str, int] = field(default_factory=dict)  # the reused replications, by option
+    has_baseline: bool = False  # whether a stored baseline has saved a warm-up
+
+    @classmethod
+    def unless_disabled(cls, out: Path | None, *, is_wanted: bool) -> Reuse | None:
+        """Return the reuse for a run that is saved in ``out``, or None if it is switched off."""
+        if not is_wanted or os.environ.get("JOURNEYSIM_NO_REUSE"):
+            return None
+        return cls(out.parent if out is not None and (out / "scenario.yaml").is_file() else out)
+
+    def describe(self, switch: str) -> str:
+        """Return one line on what was reused, or nothing. ``switch`` is how to prevent it."""
+        if not self.simulations:
+            return ""
+        names, count = [*map(translate_name, self.simulations)], sum(self.simulations.values())
+        if names[_MAX_NAMED_OPTIONS:]:
+            names = [_("{n} options").format(n=len(names))]
+        what = translate_plural("{n} simulation of {options}", "{n} simulations of {options}", count)
+        what = what.format(n=count, options=translate_lazy(join_with_commas(names)))
+        what = _("{what}, and the warm-up").format(what=what) if self.has_baseline else what
+        return _("reused from earlier runs: {what} ({switch} switches this off)").format(
+            what=what, switch=switch
+        )
+
+
+class _Rows(NamedTuple):
+    metrics: pl.DataFrame
+    steps: pl.DataFrame | None
+
+
+class EarlierRuns:
+    """The parts of one run that need not be simulated."""
+
+    def __init__(
+        self, reuse: Reuse, scenario: Scenario, work: SerialisedTasks, engine: str, *, steps: bool
+    ) -> None:
+        tasks = [deserialise_task(each) for each in work]
+        self.keys = compute_run_keys(scenario, tasks, engine)
+        self._reuse, self._baseline, self._has_steps = reuse, scenario.baseline, steps
+        self._market = tasks[0] if isinstance(tasks[0], MarketTask) else None
+        self._options = (
+            [[*self.keys.options]] if self._market else [[name] for name in self.keys.options]
+        )  # by task
+        self._cache: FolderCache | MemoryCache = MEMORY if reuse.runs_folder is None else FolderCache()
+        runs = [*iter_earlier_results(reuse.runs_folder)]
+        self._sources = {
+            name: [run for run in runs if run.covers(self.keys, name)] for name in self.keys.options
+        }
+        self._baseline_key = compute_run_id(
+            {"baseline": [self.keys.options[self._baseline], self.keys.day_sets]}, {}
+        )
+        self._pending: dict[Chunk, tuple[dict[str, _Rows], set[tuple[int, int]]]] = {}
+
+    def iter_whole_chunks(self, missing: Sequence[Sequence[range]]) -> Iterator[ChunkResult]:
+        """Yield the results of those missing replications of each task for which nothing is simulated."""
+        for task, (gaps, names) in enumerate(zip(missing, self._options, strict=True)):
+            earlier = (
+                c for run in self._sources[names[0]] for c in run.list_chunks(self.keys.options[names[0]])
+            )
+            ends = sorted({chunk.replications.stop for chunk in earlier})
+            for gap in gaps if all(self._sources[name] for name in names) else ():
+                first = gap.start
+                for end in (min(end, gap.stop) for end in ends):
+                    if first < end:
+                        chunk, first = Chunk(task, first, end - first), end
+                        if len(rows := self._read_options(chunk)) == len(names):
+                            yield self._merge(ChunkResult(chunk, {"option": []}, None, 0.0), rows)
+
+    def prepare(self, chunk: Chunk) -> EarlierWork | None:
+        """Return what a worker can skip in a chunk of a market. Pass its result to `complete`."""
+        if self._market is None:
+            return None
+        rows, market = self._read_options(chunk), self._market.alternatives[self._market.baseline].market
+        size = market.people * (market.months + 8) * (8 * len(market.banks) + 4)  # roughly
+        # Only as many replications are stored as fit, so that the last ones do not push out the first.
+        fits = size <= _MAX_ARCHIVE_BYTES and size * chunk.replications.stop <= get_limit_bytes()
+        work = EarlierWork(frozenset(rows), {} if fits and not is_on_cluster() else None)
+        if work.archives is not None and self._baseline in rows:
+            for place in ((each, n) for each in chunk.replications for n in {market.months, NPV_MONTHS}):
+                if archive := self._cache.get(self._name_archive(place)):
+                    work.archives[place] = archive
+        self._pending[chunk] = rows, {*(work.archives or ())}
+        return work
+
+    def complete(self, result: ChunkResult) -> ChunkResult:
+        """Store a worker's new baselines, and return its result together with the options that it skipped."""
+        rows, given = self._pending.pop(result.chunk, ({}, set()))
+        for place, archive in result.archives.items():
+            self._cache.put(self._name_archive(place), archive, len(archive))
+        self._reuse.has_baseline |= bool(given) and given.isdisjoint(result.archives)
+        return self._merge(result, rows) if rows else result
+
+    def _name_archive(self, place: tuple[int, int]) -> str:
+        return "-".join((self._baseline_key, *map(str, place)))
+
+    def _read_options(self, chunk: Chunk) -> dict[str, _Rows]:
+        """Return the rows of those options that some earlier run has for the whole of a chunk."""
+        found: dict[str, _Rows] = {}
+        is_wanted = (pl.col("scope") != "changed_days") | pl.col("name").is_in([*self.keys.day_sets])
+        for number, name in enumerate(self._options[chunk.task]):
+            for run in self._sources[name]:
+                with contextlib.suppress(*UNUSABLE):
+                    steps = (
+                        run.read_rows("steps", self.keys.options[name], chunk, name)
+                        if self._has_steps
+                        else None
+                    )
+                    metrics = run.read_rows("metrics", self.keys.options[name], chunk, name)
+                    metrics = metrics.filter(is_wanted)
+                    if self._market is not None:
+                        metrics = _apply_costs(metrics, self._market.alternatives[number])
+                    found[name] = _Rows(metrics, steps)
+                    break
+        return found
+
+    def _merge(self, result: ChunkResult, rows: Mapping[str, _Rows]) -> ChunkResult:
+        """Add reused rows to a result, in the order in which a simulation would have returned them."""
+        for name in rows:
+            self._reuse.simulations[name] = self._reuse.simulations.get(name, 0) + result.chunk.count
+        order = pl.col("option").cast(pl.String).cast(pl.Enum([*self.keys.options]))
+        parts = [*rows.values(), *([_Rows(result.metrics, result.steps)] if result.columns["option"] else [])]
+        metrics, steps = (
+            pl.concat(present, how="vertical_relaxed").sort("replication", order, maintain_order=True)
+            if (present := [frame for frame in frames if frame is not None])
+            else None
+            for frames in zip(*parts, strict=True)
+        )
+        assert metrics is not None
+        return replace(result, columns=metrics.to_dict(), steps=steps, archives={})
+
+
+def _apply_costs(metrics: pl.DataFrame, option: MarketOption) -> pl.DataFrame:
+    """Return a market's metrics with an option's present costs."""
+    keys = ["replication", "scope", "name", "metric", "month"]
+    before = metrics.filter(pl.col("scope").str.starts_with(BEFORE_COSTS))
+    rows = [
+        (replication, each.scope, each.name, each.metric, each.month, each.value)
+        for replication in metrics["replication"].unique()
+        for each in reapply_option_costs(
+            [Metric(**row) for row in before.filter(replication=replication)[[*Metric._fields]].to_dicts()],
+            option,
+        )
+    ]
+    costed = pl.DataFrame(rows, metrics.select(*keys, "value").schema, orient="row")
+    return metrics.update(costed, on=keys, maintain_order="left")
