@@ -30,6 +30,7 @@ from journeysim.language import Language, _, get_language, join_sentences, lazy_
 from journeysim.report.drawing import build_slide, choose_options
 from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
 from journeysim.report.drawing.sample import describe_replay
+from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
 from journeysim.scenario import Scenario
@@ -216,7 +217,10 @@ def _describe_averages(band: Band) -> dict[str, dict[str, Any]]:
 
 def _describe_ending(content: SlideContent, cause: str) -> dict[str, str]:
     kind, label = classify_cause(cause, content.figures.tallies[0])
-    titles = {"finished": content.columns[-1].title, "gave_up": _("gave up")}
+    titles = {
+        "finished": content.columns[-1].title,
+        "gave_up": _("withdrew") if cause == WITHDRAWN else _("gave up"),
+    }
     return {"kind": kind, "title": format_heading(titles.get(kind, label))}
 
 

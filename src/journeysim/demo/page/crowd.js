@@ -53,6 +53,9 @@ class Crowd {
       stay.leaves = leaves;
       leaves = stay.setsOff = stay.arrives - stay.walk;
     }
+    const last = stays.at(-1);
+    const hops = person.ending?.kind === "finished" ? 1 + Math.sqrt(this.columns.length - last.column) : 3;
+    person.vanishes = last.leaves + hops * this.hop;
   }
 
   // Return the largest number of faces that a column holds at once.
@@ -134,10 +137,10 @@ class Crowd {
     }
     const faces = [];
     for (const person of this.people) {
-      if (time < person.stays[0].setsOff) continue;
+      if (time < person.stays[0].setsOff || time >= person.vanishes) continue;
       const at = person.stays.findIndex(({ leaves }) => time < leaves);
       const face = at < 0 ? this.placeLeaver(person, time) : this.placeVisitor(person, at, time);
-      if (face) faces.push(face);
+      faces.push(face);
       for (const [column, start] of at < 0 ? [] : person.enquiries)
         if (time >= start && time < start + 2 * this.hop) faces.push(this.placeCaller(face, column, time - start));
     }
@@ -158,8 +161,7 @@ class Crowd {
   placeLeaver(person, time) {
     const stay = person.stays.at(-1);
     const isFinished = person.ending.kind === "finished";
-    const walk = this.hop * (isFinished ? 1 + Math.sqrt(this.columns.length - stay.column) : 3);
-    if (time >= stay.leaves + walk) return null;
+    const walk = person.vanishes - stay.leaves;
     const [share, { lane, blocks }, { x, width }] = [(time - stay.leaves) / walk, this.band, this.columns[stay.column]];
     const size = this.pens.at(-1).size;
     const exit = blocks.at(-1).y + blocks.at(-1).height * (0.2 + 0.6 * ((person.id * 0.618) % 1));

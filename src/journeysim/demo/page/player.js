@@ -2,8 +2,9 @@
 // with the data. This script adds the faces, the running totals and the trail of one customer.
 
 const STILL_FRAME_MS = 1000;
+const CANVAS_MARGIN = 0.15; // in inches, for the faces at the edge of a band
 const [HOUR_S, DAY_S] = [3600, 86400];
-const TOTALS = { finished: "", gave_up: "gave up", good: "good story", bad: "bad story" };
+const TOTALS = { finished: "", gave_up: "give up", good: "good story", bad: "bad story" };
 const TOTAL_FACES = { gave_up: GAVE_UP_FACE, good: GOOD_FACE, bad: BAD_FACE };
 
 function formatSpan(seconds) {
@@ -26,6 +27,7 @@ class JourneyPlayer {
   #isScrolled = false;
   #faces = [];
   #sprites = new Map();
+  #formats = {};
 
   // `onFollow` is called when the viewer picks a customer.
   constructor(root, animation, onFollow) {
@@ -37,7 +39,10 @@ class JourneyPlayer {
     this.scroller = appendBox(this.stage, "scroller");
     this.sheet = appendBox(this.scroller, "sheet");
     this.sheet.innerHTML = picture;
-    this.canvas = this.sheet.appendChild(createElement("canvas"));
+    // The canvas is copied for every frame, so it covers only the bands.
+    const [first, last] = [animation.bands[0].lane, animation.bands.at(-1).lane];
+    this.area = { y: first.y - CANVAS_MARGIN, height: last.y + last.height - first.y + 2 * CANVAS_MARGIN };
+    this.canvas = appendBox(this.sheet, "", this.area, "canvas");
     Object.assign(this.canvas, { role: "img", ariaLabel: animation.headline });
     this.heading = appendBox(this.stage, "totals-heading", { height: animation.bands[0].top });
     this.heading.textContent = translate("Of those who have left");
@@ -55,7 +60,7 @@ class JourneyPlayer {
   }
 
   fit() {
-    const { width } = fitCanvas(this.canvas, this.sheet);
+    const { width } = fitCanvas(this.canvas, this.canvas);
     this.pixelsPerInch = (devicePixelRatio * width) / this.animation.width;
     this.#sprites.clear();
     // A picture that scrolls starts at its main wait.
@@ -127,8 +132,13 @@ class JourneyPlayer {
   readClock() {
     const isLong = this.animation.is_long; // then midnight belongs to the day that it ends
     const moment = new Date(Date.parse(`${this.animation.start}Z`) + 1000 * this.time - (isLong && this.time > 0));
+    const locale = document.documentElement.lang.replace(/^en$/, "en-GB");
+    // Creating a format takes too long to do for every frame.
     const format = (options) =>
-      moment.toLocaleString(document.documentElement.lang.replace(/^en$/, "en-GB"), { timeZone: "UTC", ...options });
+      (this.#formats[locale + Object.keys(options)] ??= new Intl.DateTimeFormat(locale, {
+        timeZone: "UTC",
+        ...options,
+      })).format(moment);
     const date = format({ weekday: "short", day: "numeric", month: "short" });
     if (!isLong) return [format({ timeStyle: "short", hourCycle: "h23" }), date];
     return [formatMessage("Day {n}", { n: Math.ceil(this.time / DAY_S) || 1 }), date];
@@ -182,7 +192,7 @@ class JourneyPlayer {
     ctx.resetTransform();
     ctx.clearRect(0, 0, this.canvas.width, this.canvas.height);
     for (const { person, mood, spot, opacity } of this.#faces) {
-      const [x, y, side] = [spot[0] * scale, spot[1] * scale, Math.ceil(spot[2] * scale)];
+      const [x, y, side] = [spot[0] * scale, (spot[1] - this.area.y) * scale, Math.ceil(spot[2] * scale)];
       ctx.globalAlpha = this.followed === null ? opacity : 0.1 * opacity;
       if (person.id === this.followed) {
         Object.assign(ctx, {
@@ -205,7 +215,7 @@ class JourneyPlayer {
       id,
       mood,
       x: left + x * scale,
-      y: top + y * scale,
+      y: top + (y - this.area.y) * scale,
       reach: Math.max(0.25, size) * scale,
     }));
   }

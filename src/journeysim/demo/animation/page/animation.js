@@ -2,12 +2,12 @@
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4];
 const TRACK_POINTS = 160;
-const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "gave up"];
+const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "give up"];
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
 const { animation, language } = pageData;
 const translate = (text) => pageData.words[language][text] ?? text;
-const formatNumber = (number) => number.toLocaleString(language);
+const { format: formatNumber } = new Intl.NumberFormat(language);
 document.documentElement.lang = language === "zh" ? "zh-CN" : language;
 
 const player = new JourneyPlayer($("main"), animation, () => setPlaying(false));
