@@ -99,11 +99,11 @@ def count_exits(content: SlideContent, records: Sequence[Record]) -> list[ExitCo
                 *((column, "enquiries", _("enquiries made")) for column in enquiries),
             ]
         )
-    groups = ((key, [*its]) for key, its in groupby(sorted(counts), lambda key: key[:2]))
-    return [
-        ExitCounter(*key, " / ".join(each[2] for each in its), sum(counts[each] for each in its))
-        for key, its in groups
-    ]
+    exits = []
+    for (column, kind), keys in groupby(sorted(counts), lambda key: key[:2]):
+        by_label = {key[2]: counts[key] for key in keys}
+        exits.append(ExitCounter(column, kind, " / ".join(by_label), sum(by_label.values())))
+    return exits
 
 
 def pack_people(
