@@ -149,11 +149,18 @@ static void add_contact(Cases *s, Contacts *list, Case *c, int64_t step, int64_t
     if (list == &s->coming) s->must_stop |= (int)s->today.steps[step].must_stop;
 }
 
+/* Returns the time of a wait's contact, if it follows the day's arrivals, as a share of those. */
+static double draw_time_share(const Cases *s, const Case *c) {
+    Words words = draw_words(s, c, CONTACT_WORDS);
+    DrawId contact = {words.word[0], words.word[1], (uint32_t)s->today.run_number, c->draw_id.replication};
+    return uniform(get_map(s)->cases.wait_keys[CONTACT_TIME], contact);
+}
+
 /* Ends a wait with a contact, which comes now or at a time that follows the day's arrivals. */
 static void end_wait(Cases *s, Case *c, int64_t step, enum WaitEvent event) {
     release(s, c);
     Contacts *list = event == ENDS_NOW ? &s->coming : &s->morning;
-    int64_t tick = event == ENDS_NOW ? s->now - s->midnight : NONE;
+    int64_t tick = event == ENDS_NOW ? s->now - s->midnight : share_to_tick(&s->today, draw_time_share(s, c));
     add_contact(s, list, c, step, CONTACT_WORDS, tick, compute_delay_ratio(c, s->now));
     record_wait(s, c, event);
 }
@@ -252,12 +259,7 @@ static void list_morning_enquiries(Cases *s) {
         Timer enquiry = s->asking.at[i];
         const Case *c = find_case(s, &enquiry);
         if (!c) continue;
-        double result = 1.0;
-        if (c->is_due) {
-            Words words = draw_words(s, c, CONTACT_WORDS);
-            DrawId contact = {words.word[0], words.word[1], (uint32_t)s->today.run_number, c->draw_id.replication};
-            result = uniform(get_map(s)->cases.wait_keys[CONTACT_TIME], contact);
-        }
+        double result = c->is_due ? draw_time_share(s, c) : 1.0;
         int was_held_back = enquiry.day < s->today.number;
         enquiry.tick = share_to_tick(&s->today, was_held_back ? enquiry.share * result : enquiry.share);
         enquiry.serial = i;

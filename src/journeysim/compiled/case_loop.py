@@ -34,7 +34,7 @@ class CaseVisits(Struct):
 class CaseResult(IntEnum):
     """The lists in which the scheduler leaves its results."""
 
-    MORNING_CONTACTS, COMING_CONTACTS, CANCELLED_CONTACTS, WAITS, LEGS, REACHED, FILE_WORK, COSTS = range(8)
+    MORNING_CONTACTS, WAITS, LEGS, REACHED, COMING_CONTACTS, CANCELLED_CONTACTS, FILE_WORK, COSTS = range(8)
 
 
 class WaitEvent(IntEnum):
@@ -43,12 +43,21 @@ class WaitEvent(IntEnum):
     BEGINS, ENDS_IN_MORNING, ENDS_NOW, ENDS_CASE, STAYS_OPEN = range(5)
 
 
-_RESULT_DTYPES = (
-    *[np.dtype(np.int64)] * 3,
-    *map(make_struct_dtype, ("WaitRecord", "CaseLeg")),
-    np.dtype(np.uint8),
-    *map(make_struct_dtype, ("FileWork", "FileCost")),
-)
+_WAIT, _LEG, _WORK, _COST = map(make_struct_dtype, ("WaitRecord", "CaseLeg", "FileWork", "FileCost"))
+_NO_RESULTS = [
+    np.zeros(0, each) for each in (np.int64, _WAIT, _LEG, np.uint8, np.int64, np.int64, _WORK, _COST)
+]
+
+
+class CaseBuffer(Struct):
+    """Memory through which the results pass."""
+
+    @staticmethod
+    def allocate(size: int) -> CaseBuffer:
+        """Return a buffer of some bytes."""
+        return CaseBuffer(
+            out=np.empty(size, np.uint8), ends=np.zeros(len(CaseResult), np.int64), capacity=size
+        )
 
 
 class CaseState:
@@ -56,7 +65,7 @@ class CaseState:
 
     def __init__(self, original: CaseState | None = None) -> None:
         self._handle = call("copy_cases", 0 if original is None else original._handle)
-        self._buffer = np.empty(1 << 12, np.uint8)
+        self._buffer = CaseBuffer.allocate(1 << 12)
         weakref.finalize(self, call, "free_cases", self._handle).atexit = False
 
     def __reduce__(self) -> NoReturn:
@@ -66,10 +75,14 @@ class CaseState:
         """Call a function of case_scheduler.c on this state."""
         return call(name, self._handle, *arguments)
 
-    def take(self, kind: CaseResult) -> NDArray[Any]:
-        """Remove and return one kind of result. Contacts come as a flat array of their fields."""
-        while (size := call("take_case_results", self._handle, kind, self._buffer, self._buffer.size)) > (
-            self._buffer.size
+    def take(self, first: CaseResult, last: CaseResult) -> list[NDArray[Any]]:
+        """Remove and return some consecutive kinds of result. The fields of contacts form a flat array."""
+        while (size := call("take_case_results", self._handle, first, last, self._buffer)) > (
+            self._buffer.capacity
         ):
-            self._buffer = np.empty(2 * size, np.uint8)
-        return np.frombuffer(self._buffer[:size].tobytes(), _RESULT_DTYPES[kind])
+            self._buffer = CaseBuffer.allocate(2 * size)
+        memory, ends = self._buffer.out[:size].tobytes(), self._buffer.ends.tolist()
+        return [
+            np.frombuffer(memory[begin:end], empty.dtype) if begin < end else empty
+            for empty, begin, end in zip(_NO_RESULTS[first : last + 1], [0, *ends], ends, strict=False)
+        ]

@@ -94,7 +94,10 @@ typedef struct {
 
 /* -- results --------------------------------------------------------------------------------------------------- */
 
-enum CaseResult { MORNING_CONTACTS, COMING_CONTACTS, CANCELLED_CONTACTS, WAITS, LEGS, REACHED, FILE_WORK, COSTS };
+enum CaseResult { MORNING_CONTACTS, WAITS, LEGS, REACHED, COMING_CONTACTS, CANCELLED_CONTACTS, FILE_WORK, COSTS };
+
+/* Memory for several kinds of result, and the byte at which each of them ends. */
+typedef struct { char *out; int64_t *ends; int64_t capacity; } CaseBuffer;
 
 /* The map's own outcomes have the ids and numbers after the built-in ones. */
 enum CaseOutcome { WITHDRAWN, UNSERVED, OTHER, BUILT_IN_OUTCOMES };

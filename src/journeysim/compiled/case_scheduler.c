@@ -71,6 +71,9 @@ EXPORT void drop_people(int64_t handle, const uint8_t *is_gone) {
 EXPORT void begin_case_day(int64_t handle, const CaseDayInputs *today) {
     Cases *s = get_cases(handle);
     s->today = *today;
+    for (int64_t i = 0; i < today->step_count * STEP_COUNTS; i++) today->step_counts[i] = 0;
+    for (int64_t i = 0; i < get_map(s)->cases.need_count * NEED_COUNTS; i++) today->need_counts[i] = 0;
+    for (int64_t i = 0; i < get_map(s)->engine.group_count; i++) today->busy[i] = 0;
     s->midnight = today->number * TICKS_PER_DAY, s->clock = s->midnight + today->opens;
     s->must_stop = 0, s->visits.size = s->departure_steps.size = 0;
     PAD(s->queues, today->queue_count);
@@ -239,22 +242,20 @@ EXPORT void record_unfinished_work(int64_t handle) { visit_cases(get_cases(handl
 
 EXPORT void record_unfinished_waits(int64_t handle) { visit_cases(get_cases(handle), report_wait, NULL); }
 
-/* Moves one kind of result to `out` if it fits into `capacity` bytes. Returns its number of bytes either way. */
-EXPORT int64_t take_case_results(int64_t handle, int64_t kind, char *out, int64_t capacity) {
+/* Moves the results of the kinds from `first` to `last` to a buffer, one after another, if they fit.
+ * Returns their number of bytes either way. */
+EXPORT int64_t take_case_results(int64_t handle, int64_t first, int64_t last, const CaseBuffer *buffer) {
     Cases *s = get_cases(handle);
-    int64_t bytes = 0;
-#define TAKE(list)                                        \
-    bytes = (int64_t)BYTES(list, (list).size);            \
-    if (bytes && bytes <= capacity) memcpy(out, (list).at, (size_t)bytes), (list).size = 0
-    switch ((enum CaseResult)kind) {
-    case MORNING_CONTACTS: TAKE(s->morning); break;
-    case COMING_CONTACTS: TAKE(s->coming); break;
-    case CANCELLED_CONTACTS: TAKE(s->cancelled); break;
-    case WAITS: TAKE(s->waits); break;
-    case LEGS: TAKE(s->legs); break;
-    case REACHED: TAKE(s->reached); break;
-    case FILE_WORK: TAKE(s->work); break;
-    case COSTS: TAKE(s->costs); break;
+#define DESCRIBE(list) {(list).at, &(list).size, (int64_t)BYTES(list, (list).size)}
+    struct { const void *items; int64_t *size, bytes; } kinds[] = { /* by `enum CaseResult` */
+        DESCRIBE(s->morning), DESCRIBE(s->waits), DESCRIBE(s->legs), DESCRIBE(s->reached),
+        DESCRIBE(s->coming), DESCRIBE(s->cancelled), DESCRIBE(s->work), DESCRIBE(s->costs)};
+    int64_t total = 0;
+    for (int64_t i = first; i <= last; i++) buffer->ends[i - first] = total += kinds[i].bytes;
+    for (int64_t i = first; i <= last && total <= buffer->capacity; i++) {
+        size_t bytes = (size_t)kinds[i].bytes;
+        if (bytes) memcpy(buffer->out + buffer->ends[i - first] - bytes, kinds[i].items, bytes);
+        *kinds[i].size = 0;
     }
-    return bytes;
+    return total;
 }

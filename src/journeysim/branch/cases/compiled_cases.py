@@ -100,7 +100,7 @@ class CompiledCases:
             if isinstance(value, _Ids):
                 setattr(other, name, _Ids(value.names))
         other.state, other.places = CaseState(self.state), _Places(other.steps.names)
-        other.histories = dict(self.histories)
+        other.histories, other._today = dict(self.histories), None  # each writes its own counts
         other._maps, other._latest = dict(self._maps), dict(self._latest)
         return other
 

@@ -28,7 +28,7 @@ from journeysim.branch.sampling.absence import draw_outside_rosters
 from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import EngineStatus, StructArray, case_loop
-from journeysim.compiled.case_loop import CaseResult, CaseVisits, WaitEvent
+from journeysim.compiled.case_loop import CaseDayInputs, CaseResult, CaseVisits, WaitEvent
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.journey.checks.channel_hours import get_channel_hours
@@ -51,27 +51,16 @@ class CompiledScheduler(CaseScheduler):
 
     def open_day(self, stranded: Sequence[Stranded]) -> tuple[IntArray, dict[int, CasePath]]:
         """Advance to the opening, and return the morning's contacts and their paths."""
-        cases, today, day = self._cases, self.today, self.today.plan.day
+        cases, today = self._cases, self.today
         for former, _, _ in stranded:
             cases.remember_map(former)
         shared, has_changed = cases.pack_today(
             today.journey, today.plan, self.timing, is_warm_up=today.is_warm_up
         )
-        profile = ArrivalProfile.of(today.plan)
-        self._inputs = shared.replace(
-            opens=day.opens,
-            closes=day.closes,
-            pause_count=len(day.pauses),
-            pauses=np.array(day.pauses, np.int64),
-            profile_size=profile.ticks.size,
-            profile_ticks=profile.ticks,
-            profile_arrivals=profile.arrivals,
+        self._inputs = _add_hours(IdentityKey(shared, today.plan)).replace(
             number=today.number,
             run_number=today.day.number,
             until=today.until,
-            step_counts=np.zeros(shared.step_count * len(STEP_COUNTS), np.int64),
-            need_counts=np.zeros(len(today.plan.needs) * len(NEED_COUNTS), np.int64),
-            busy=np.zeros(len(today.plan.groups), np.int64),
             **(_pack_bank_days(today) if cases.counts_working_days else {}),
             **(_pack_channel_hours(today) if today.journey.channels else {}),
         )
@@ -81,8 +70,8 @@ class CompiledScheduler(CaseScheduler):
         if has_changed:
             self._state.call("follow_map_change")
         self._advance("advance_to_opening")
-        contacts = self._take_contacts(CaseResult.MORNING_CONTACTS)
-        return contacts, self._take_waits()[0]
+        contacts, *waits = self._state.take(CaseResult.MORNING_CONTACTS, CaseResult.REACHED)
+        return _to_columns(contacts), self._file_waits(*waits)[0]
 
     def flag_enquiries(self, arrivals: ArrivalArrays) -> BoolArray:
         """Return which of today's visits are status enquiries."""
@@ -109,16 +98,15 @@ class CompiledScheduler(CaseScheduler):
         counts = [*inputs.step_counts.tolist(), *by_need, sum(by_need[2 :: len(NEED_COUNTS)])]
         keys = _list_count_keys(tuple(self._cases.steps.names), self.today.plan.needs)
         dict.update(report.counts, compress(zip(keys, counts, strict=True), counts))
-        report.busy, report.costs = inputs.busy.tolist(), state.take(CaseResult.COSTS).tolist()
-        report.list_steps = partial(
-            _list_file_steps, self._cases, self.today, state.take(CaseResult.FILE_WORK)
-        )
+        work, costs = state.take(CaseResult.FILE_WORK, CaseResult.COSTS)
+        report.busy, report.costs = inputs.busy.tolist(), costs.tolist()
+        report.list_steps = partial(_list_file_steps, self._cases, self.today, work)
         return is_late
 
     def list_unfinished_waits(self) -> list[Wait]:
         """Describe the waits that are still open."""
         self._state.call("record_unfinished_waits")
-        return self._take_waits()[1]
+        return self._file_waits(*self._state.take(CaseResult.WAITS, CaseResult.REACHED))[1]
 
     def _note_branch_day(self, day: EngineDay) -> None:
         today, plan = self.today, day.draws.plan
@@ -133,11 +121,9 @@ class CompiledScheduler(CaseScheduler):
 
     def _work(self) -> tuple[IntArray, list[VisitKey]]:
         self._advance("work_on_cases")
-        cancelled = self._state.take(CaseResult.CANCELLED_CONTACTS).tolist()
-        contacts = self._take_contacts(CaseResult.COMING_CONTACTS)
-        if not (contacts.size or cancelled):  # the day has ended
-            self._take_waits()
-        return contacts, [*zip(cancelled[::3], cancelled[1::3], strict=True)]
+        *waits, contacts, facts = self._state.take(CaseResult.WAITS, CaseResult.CANCELLED_CONTACTS)
+        self._file_waits(*waits)
+        return _to_columns(contacts), [(case, contact) for case, contact, _ in facts.reshape(-1, 3).tolist()]
 
     def _advance(self, function: str) -> None:
         """Call one of the functions that move the clock."""
@@ -181,25 +167,35 @@ class CompiledScheduler(CaseScheduler):
             self._noted = steps, visits
         return self._noted[1]
 
-    def _take_contacts(self, kind: CaseResult) -> IntArray:
-        return self._state.take(kind).reshape(-1, len(Contact._fields)).T
-
-    def _take_waits(self) -> tuple[dict[int, CasePath], list[Wait]]:
+    def _file_waits(
+        self, records: StructArray, leg_records: StructArray, reached_steps: StructArray
+    ) -> tuple[dict[int, CasePath], list[Wait]]:
         """File the ended waits, and return the paths of the morning's contacts and the open waits."""
         paths: dict[int, CasePath] = {}
         unfinished: list[Wait] = []
-        if not (records := self._state.take(CaseResult.WAITS).tolist()):
+        if not records.size:
             return paths, unfinished
         cases, plan, closed, make = self._cases, self.today.plan, self.report.closed, tuple.__new__
         steps, needs, histories, places = cases.steps.names, cases.needs.names, cases.histories, cases.places
         groups, all_steps = [*cases.groups.names, None], tuple(steps)
         legs = (
             (places[leg[0], leg[1], leg[2] == DELAY], *leg[2:-1], groups[leg[-1]])
-            for leg in self._state.take(CaseResult.LEGS).tolist()
+            for leg in leg_records.tolist()
         )
-        masks = iter(self._state.take(CaseResult.REACHED).view(f"V{len(steps)}").tolist())
+        masks = iter(reached_steps.view(f"V{len(steps)}").tolist())
         describe_reached = _make_reached_lookup(all_steps, plan.touchpoints)
-        for event, case, contacts, case_day, start, segment, need, origin, leg_count, *ending in records:
+        for (
+            event,
+            case,
+            contacts,
+            case_day,
+            start,
+            segment,
+            need,
+            origin,
+            leg_count,
+            *ending,
+        ) in records.tolist():
             if event == _BEGINS:
                 if path := self.earlier.get((case, contacts)):
                     before = frozenset(compress(path.touchpoints, path.reached.tolist()))
@@ -230,6 +226,31 @@ class CompiledScheduler(CaseScheduler):
 _STEP_COLUMNS = (
     "visit", "step", "touchpoint", "joined", "started", "ended", "released", "group", "outcome", "follow_up",
 )  # fmt: skip
+
+
+def _to_columns(contacts: IntArray) -> IntArray:
+    """Reshape the flat fields of contacts to (fields, contacts)."""
+    return contacts.reshape(-1, len(Contact._fields)).T
+
+
+@lru_cache(maxsize=64)
+def _add_hours(key: IdentityKey) -> CaseDayInputs:
+    """Add the hours of a plan to the inputs from `CompiledCases.pack_today`, and room for the counts."""
+    shared, plan = key.objects
+    day, profile = plan.day, ArrivalProfile.of(plan)
+    inputs: CaseDayInputs = shared.replace(
+        opens=day.opens,
+        closes=day.closes,
+        pause_count=len(day.pauses),
+        pauses=np.array(day.pauses, np.int64),
+        profile_size=profile.ticks.size,
+        profile_ticks=profile.ticks,
+        profile_arrivals=profile.arrivals,
+        step_counts=np.zeros(shared.step_count * len(STEP_COUNTS), np.int64),
+        need_counts=np.zeros(len(plan.needs) * len(NEED_COUNTS), np.int64),
+        busy=np.zeros(len(plan.groups), np.int64),
+    )
+    return inputs
 
 
 @lru_cache(maxsize=64)
