@@ -2,7 +2,7 @@
 
 The benchmark fails if the engines disagree, if 8 times the work takes more than `MAX_TIME_RATIO` times as
 long, if a delay between visits makes a market take more than `MAX_DELAY_RATIO` times as long, if a command is
-slower than in the last release, or if the main example is less precise than required.
+slower than in the last release or misses its goal, or if the main example is less precise than required.
 """
 
 from __future__ import annotations

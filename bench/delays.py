@@ -18,16 +18,13 @@ _DELAY = {"after": "15 working days", "acceptable_wait": {"lognormal": {"median"
 _FILES = {"lane": "back", "without_customer": True, "queue": "files", "service_time": "20 min"}
 
 
-def list_markets_with_waits() -> list[tuple[str, dict[str, Any], float]]:
-    """Return the name and scenario of each market, and the most CPU time as a multiple of the last release's.
-
-    A queued contact on the same day makes the engine simulate that day again.
-    """
-    return [
-        ("a market with a delay", _build_scenario(_DELAY), 1.15),
-        ("a market with files, then a delay", _build_scenario({"after": "3 days"}, has_files=True), 1.15),
-        ("a market with files, then a queue at once", _build_scenario({}, has_files=True), 3.0),
-    ]
+def build_markets_with_waits() -> dict[str, dict[str, Any]]:
+    """Return a scenario for each kind of wait, by name."""
+    return {
+        "a market with a delay": _build_scenario(_DELAY),
+        "a market with files, then a delay": _build_scenario({"after": "3 days"}, has_files=True),
+        "a market with files, then a queue at once": _build_scenario({}, has_files=True),
+    }
 
 
 def _build_scenario(delay: dict[str, Any], *, has_files: bool = False) -> dict[str, Any]:
@@ -83,7 +80,7 @@ def measure_delay_ratio() -> float:
             path = Path(folder, "scenario.yaml")
             path.write_text(json.dumps(_build_scenario(delay)), encoding="utf-8")
             started = time.process_time()
-            journeysim.run(path, replications=4, jobs=1, steps=False, progress=None)
+            journeysim.run(path, replications=4, jobs=1, steps=False, progress=None, reuse=False)
             return time.process_time() - started
 
         delayed, at_once = zip(*((measure(_DELAY), measure({})) for _ in range(3)), strict=True)

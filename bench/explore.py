@@ -14,6 +14,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -85,7 +86,7 @@ def measure_explore(what_ifs: int = DEFAULT_WHAT_IFS) -> list[ExploreMeasurement
         ("branch panels after starting the command", "s", [start_s], 3.0),
         ("warm market after starting the command", "s", [warm_up_s], None),
         ("branch panels after a slider move, during the warm-up", "s", cold, 0.3),
-        ("branch panels after a slider move", "s", branch, 0.3),
+        ("branch panels after a slider move", "s", branch, 0.4),
         ("first estimate of the year after a slider move", "s", year, 1.5),
         ("final figures after a slider move", "s", final, None),
         ("first estimate after switching the word-of-mouth model", "s", [switch_s], None),
@@ -109,13 +110,16 @@ def _is_final(snapshot: Snapshot) -> bool:
 @contextmanager
 def _start_server() -> Iterator[tuple[str, int]]:
     """Start ``journeysim explore`` without a browser, and yield its address and process id."""
-    with subprocess.Popen(
-        [sys.executable, "-m", "journeysim", "explore", "--lang", "en"],
-        cwd=FOLDER.parent,
-        env=os.environ | {"BROWSER": "true"},
-        stdout=subprocess.PIPE,
-        text=True,
-    ) as process:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        subprocess.Popen(
+            [sys.executable, "-m", "journeysim", "explore", "--lang", "en"],
+            cwd=FOLDER.parent,
+            env=machine.make_first_run_environment(folder) | {"BROWSER": "true"},
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as process,
+    ):
         try:
             assert process.stdout is not None
             address = re.search(r"http://127\.0\.0\.1:\d+/", process.stdout.readline())

@@ -45,6 +45,12 @@ def get_peak_memory_mb() -> float:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
 
 
+def make_first_run_environment(folder: Path | str) -> dict[str, str]:
+    """Return the environment of a command whose cache is in a folder, so that no other run can help it."""
+    inherited = {name: value for name, value in os.environ.items() if name != "JOURNEYSIM_NO_REUSE"}
+    return inherited | {"JOURNEYSIM_CACHE_DIR": str(Path(folder, "cache"))}
+
+
 def describe_machine() -> dict[str, object]:
     """Return the processor, number of cores, operating system, and Python and package versions."""
     return {

@@ -19,8 +19,10 @@ from typing import Any
 import numpy as np
 
 from bench import machine, speed_page
+from bench.goals import SecondQuestion, find_slow_questions, measure_second_questions, print_second_questions
 from bench.release import (
     LAST_RELEASE,
+    MAIN_RUN,
     ROOT,
     PairedTiming,
     check_out,
@@ -156,6 +158,7 @@ def print_noise(noise: list[dict[str, Any]]) -> None:
 def find_failures(results: dict[str, Any]) -> list[str]:
     """List the slowdowns and unmet precision requirements in the benchmark results."""
     failures = find_slowdowns([PairedTiming(**pair) for pair in results["pairs"]])
+    failures += find_slow_questions([SecondQuestion(**each) for each in results["second_questions"]])
     failures += [
         f"{row['option']}: standard deviation {row['pooled_sd']:,}, above {MAX_SD:,}"
         for row in results["noise"]
@@ -178,8 +181,11 @@ def compare_with_release(
     answers are copied from the newest saved results; they depend on the model but not on the code's speed.
     """
     with check_out(revision) as release:
-        pairs = measure_pairs(release, only_main_run=only_main_run)
+        pairs = measure_pairs(release, [MAIN_RUN] if only_main_run else None)
         print_pairs(pairs)
+        questions = [] if only_main_run else measure_second_questions()
+        if questions:
+            print_second_questions(questions)
         saved = ROOT / "bench" / "results" / speed_page.RELEASE_RESULTS_FOLDER
         results = speed_page.load_newest_results(saved) if only_cpu else measure_precision(release)
     results |= {
@@ -187,6 +193,7 @@ def compare_with_release(
         "machine": machine.describe_machine(),
         "release": revision,
         "pairs": [asdict(pair) for pair in pairs],
+        "second_questions": [asdict(each) for each in questions],
     }
     if folder is not None:
         path = folder / speed_page.RELEASE_RESULTS_FOLDER / machine.make_results_file_name(results["date"])

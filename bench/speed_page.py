@@ -114,6 +114,8 @@ def _list_tasks(results: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the label and the result of each row of the table of typical tasks."""
     for run in results["runs"]:
         yield get_label(run["what"]), f"{run['seconds']:.1f} s"
+    for each in load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER).get("second_questions", []):
+        yield f"{each['what']}, run second", f"{each['cpu_s'] / each['scratch_cpu_s']:.0%} of the CPU time"
     for market in results["markets"]:
         cost = f"{market['seconds'] / market['years']:.2f} s, {market['peak_mb']:,.0f} MB"
         yield f"a year of a market of {market['people']:,} people", cost

@@ -1,6 +1,7 @@
 """Speed targets for simulating a branch, expressed relative to textbook SimPy on the same machine.
 
-Speeds are measured in CPU time on one core, so a slow or busy machine has little effect on the outcome.
+Speeds are measured in CPU time on one core. A busy machine slows textbook SimPy more than the C engine, so
+the targets come from an idle one, with about 15% of room for noise.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from pathlib import Path
 import journeysim
 from bench import own, textbook_simpy
 from bench.labels import WITH_STEPS, get_label
+from bench.machine import make_first_run_environment
 from bench.models import FOLDER, BenchmarkModel, load_model
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import list_open_days, simulate_replication
@@ -86,8 +88,8 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
     measured = [
         RunTiming(what, seconds, seconds * textbook, max_customers, mb)
         for what, seconds, max_customers, mb in (
-            ("the first answer to the main scenario, two cores", first_s, 60_000, peak_mb),
-            ("the whole of it: 4 options, 16 worlds, 24 months", whole_s, 200_000, peak_mb),
+            ("the first answer to the main scenario, two cores", first_s, 150_000, peak_mb),
+            ("the whole of it: 4 options, 16 worlds, 24 months", whole_s, 480_000, peak_mb),
             ("100 branches, 1,000,000 people, 12 months", city_s, 2_000_000, city_mb),
         )
     ]
@@ -99,7 +101,7 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
         warm.append(_time_command(small))
     extra_s = max(min(first)[0] - min(warm)[0], 0.0)
     what = "more for a first run, Python files not compiled"
-    measured.append(RunTiming(what, extra_s, extra_s * textbook, 30_000, min(first)[1]))
+    measured.append(RunTiming(what, extra_s, extra_s * textbook, 45_000, min(first)[1]))
     return measured
 
 
@@ -125,7 +127,7 @@ def _time_answers() -> tuple[float, float, float]:
             [*command, "--lang", "en", "--runs-dir", folder],
             **dict.fromkeys(("stdin", "stdout", "stderr"), terminal),
             cwd=FOLDER.parent,
-            env=os.environ | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
+            env=make_first_run_environment(folder) | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
         )
         os.close(terminal)
         with contextlib.suppress(OSError):  # raised when the process exits
@@ -145,7 +147,7 @@ def _time_command(arguments: list[str], environment: dict[str, str] | None = Non
     """Return the CPU seconds and peak memory (MB) of a ``journeysim`` command that saves its run."""
     with tempfile.TemporaryDirectory() as folder:
         command = [sys.executable, "-m", "journeysim", *arguments, "--runs-dir", folder]
-        return measure_cpu_time(command, environment)
+        return measure_cpu_time(command, make_first_run_environment(folder) | (environment or {}))
 
 
 def measure_cpu_time(command: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
@@ -157,7 +159,7 @@ def measure_cpu_time(command: list[str], environment: dict[str, str] | None = No
     done = subprocess.run(
         [sys.executable, "-c", script, *command],
         cwd=FOLDER.parent,
-        env={**os.environ, **(environment or {})},
+        env=environment,
         check=True,
         capture_output=True,
         text=True,
@@ -179,16 +181,15 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
     )
     engine = measure_engine_rate(bank)
     targets = [
-        SpeedTarget("branch days alone", engine, engine / textbook, 111),
+        SpeedTarget("branch days alone", engine, engine / textbook, 80),
         *(
             SpeedTarget(f"the whole command{with_steps}", speed, speed / textbook, wanted)
-            for with_steps, options, part, wanted in (("", [], 1, 70), (WITH_STEPS, ["--save-steps"], 5, 25))
+            for with_steps, options, part, wanted in (("", [], 1, 55), (WITH_STEPS, ["--save-steps"], 5, 18))
             for speed in [max(_measure_command_rate(bank, max(days // part, 1), options) for _ in range(2))]
         ),
         SpeedTarget("a changed day, from what_if to its table", *_measure_what_if_rate(bank, textbook), 1),
         *(
             _measure_reference_engine(load_model(name), name, wanted)
-            # The medians of six measurements were 0.40 and 0.86; the targets leave room for noise.
             for name, wanted in (("a", 0.35), ("b", 0.75))
         ),
     ]
@@ -270,7 +271,7 @@ def _measure_what_if_rate(bank: BenchmarkModel, textbook: float) -> tuple[float,
     def ask() -> object:
         changed = {"staff.tellers.count": next(tellers)}
         scenario = journeysim.what_if(bank.journey, {"Changed": changed}, days=1, replications=1)
-        return journeysim.run(scenario, jobs=1, progress=None).metrics
+        return journeysim.run(scenario, jobs=1, progress=None, reuse=False).metrics
 
     per_s = _measure_best_rate(ask, 1)
     return per_s, per_s * 1000 / textbook
