@@ -27,6 +27,7 @@ CONSTANTS = {
     "Cells of a workbook or web page": "tables.limits.MAX_WORKBOOK_CELLS",
     "Cells of a count or roster table": "tables.limits.MAX_GRID_CELLS",
     "Steps in a table for `new --from`": "tables.sketches.step_tables.MAX_STEPS",
+    "Steps in a diagram for `new --from`": "tables.sketches.documents.MAX_DIAGRAM_STEPS",
     "Cells of a customer table": "tables.limits.MAX_WORKBOOK_CELLS",
     "Characters in a CSV cell": "tables.spreadsheets.MAX_CELL_LENGTH",
     "XES nesting levels": "calibration.logs.step_logs._MAX_XES_DEPTH",
