@@ -39,7 +39,6 @@ from journeysim.tables.spreadsheets import (
 NUMBERED_COLUMN = "column {}"
 """The name of a column without a heading, by its position from 1."""
 _SAMPLE_ROWS = 50
-_COMMENT_MARK = r'^"?(?:[#%]+|//)'
 
 
 @convert_read_errors()
@@ -126,14 +125,17 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, pl
     A comment becomes an empty row, unless it holds the headings, as it does in files from SNAP and NumPy.
     """
     lines = pl.Series([text]).str.split("\n").explode().str.strip_chars(" ")
+    # A semicolon starts a comment, unless it separates the cells and so follows an empty one.
+    has_semicolons = 2 * lines.str.contains("[^;];").sum() >= lines.str.contains("^[^;#%]").sum()
+    mark = r'^"?(?:[#%]+|//|/\*|-- |{})'.format(r";+ \D[^;]* [^;]*$" if has_semicolons else ";+")
     # Further down, a mark with a cell after it can start an id, such as #12 or #N/A.
-    is_marked = lines.str.contains(_COMMENT_MARK)
+    is_marked = lines.str.contains(mark)
     is_leading = (is_marked | (lines == "")).cast(pl.Int8).cum_min() == 1
-    is_comment = is_marked & (is_leading | lines.str.contains(rf"{_COMMENT_MARK}(?:\s|[^,;|\s]*$)"))
+    is_comment = is_marked & (is_leading | lines.str.contains(rf"^;|{mark}(?:\s|[^,;|\s]*$)"))
     if lines[0].lstrip("%").lower().startswith("matrixmarket"):  # the first line of numbers is the size
         is_comment |= (~is_leading).cum_sum().eq(1) & lines.str.contains(r"^\d+\s+\d+\s+\d+\s*$")
     remarks = dict(zip(is_comment.arg_true(), lines.filter(is_comment), strict=True))
-    comments = lines.filter(is_leading).str.replace(rf"{_COMMENT_MARK} *", "").head(_SAMPLE_ROWS)
+    comments = lines.filter(is_leading).str.replace(rf"{mark} *", "").head(_SAMPLE_ROWS)
     lines = lines.set(is_comment, "").str.replace(r'\s+# [^",;\t]*$', "")
     # networkx ends each line with the edge's attributes, such as {'weight': 3}.
     keys = (
@@ -141,6 +143,7 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, pl
     )
     lines = lines.str.replace(r"""(\W)\{.*?['"]weight['"]: (?:np\.\w+\()?([^,})]+).*\}$""", "${1}${2}")
     lines = lines.str.replace(r"\W\{('.*)?\}$", "")
+    lines = lines.str.replace(r"^[(\[]([^()\[\]]+,[^()\[\]]+)[)\]],?$", "$1")  # a pair as Python prints it
     lines = lines.str.replace_all(r'([,;]) +"', '$1"')
     if not lines.head(_SAMPLE_ROWS).str.contains(r"[,;|\t]").any():
         lines = lines.str.replace_all("，", ",")

@@ -94,6 +94,7 @@ TWICE = EDGES * 2
 TABLES = {
     "title.csv": ("Our club\nfrom,to\n" + EDGES.replace(" ", ",") + "Total,\n", '"Our club", "Total"'),
     "headings.txt": (f"# a club\n{TWICE}old friends\n{EDGES}END\n", '"# a club", "old friends", "END"'),
+    "remarks.txt": (f"; a club, 2026\n{EDGES}/* old ties */\n", '"; a club, 2026", "/* old ties */"'),
     "label.txt": (f"Nodes: 4\n{EDGES}", '"Nodes: 4"'),
     "size.mtx": (f"%%MatrixMarket\n7 9 4\n{EDGES}", '"%%MatrixMarket", "7 9 4"'),
     "keys.edgelist": (EDGES.replace("\n", " {'weight': 2, 'since': 3}\n"), "since"),
@@ -127,5 +128,24 @@ def test_nan_is_a_name_and_missing_ids_are_named(tmp_path):
 def test_headings_between_ties_are_left_out_and_doubtful_people_are_named(tmp_path):
     summary = summarise(load(tmp_path, "from,to\nFamily\nAda,Bo\nWork\nADA,Bo\nEve,\n"))
     assert "has 4 people, 2 ties" in summary
-    assert "people without ties: 1; these include Eve; counted as different people: ADA, Ada" in summary
-    assert summary.endswith('not used: "Family", "Work"')
+    assert "people without ties: 1; counted as different people: ADA, Ada" in summary
+    assert summary.endswith('guessed to be people, not headings: Eve; not used: "Family", "Work"')
+
+
+@pytest.mark.parametrize(
+    ("text", "people", "said"),
+    [
+        ("from,to,weight\nAda,Bo,1\nSecond survey,,\nMary Ann,,\nWave 3,,\n", 3, '"Second survey", "Wave 3"'),
+        ("来源,目标\n张三,李四\n第二次调查,\n赵六,\n", 3, 'not headings: 赵六; not used: "第二次调查"'),
+        ("from,to\nCorner shop,Bo\nVillage bakery,\n", 3, "not headings: Village bakery"),
+        ("; our own club\nfrom;to\nAda;Bo\n; second part\nBo;Di\n;Eve\n", 4, '"; second part"'),
+        (";from;to\n0;Ada;Bo\n1;Bo;Di\n", 3, "columns used: from, to"),
+        ("| from | to |\n|:--|---|\n| Ada | Bo |\n", 2, 'not used: ":-- ---"'),
+        ("(1, 2)\n(2, 3)\n(3, 1)\n", 3, "3 ties"),
+        ('from,to\nAda,"Bo, Di"\nBo,"Lee, Ann"\n', 4, "not a list: Bo, Di; columns"),
+    ],
+)
+def test_people_are_told_from_other_text(tmp_path, text, people, said):
+    summary = summarise(load(tmp_path, text))
+    assert f"has {people} people" in summary
+    assert said in summary
