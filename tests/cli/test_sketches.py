@@ -152,6 +152,19 @@ def test_a_table_runs_as_a_journey_of_several_days_with_its_back_office(tmp_path
         ),
         (["Mei", "Mei, Notar", "Notar"], ["--customer", "notar"], ["Mei"], "Customer Notar Staff"),
         (["Mei", "Notar"], ["--customer", "none"], ["Mei", "Notar"], "Customer not named"),
+        (
+            ["Me, DocuSign", "gov.uk", "HelpDesk", "McKay"],
+            [],
+            ["HelpDesk", "McKay"],
+            "DocuSign (guess), gov.uk (guess)",
+        ),
+        (["Me, Stripe", "Engineer"], [], ["Stripe", "Engineer"], "if Stripe is software, add --software"),
+        (
+            ["Stripe", "AnnLi"],
+            ["--software", "stripe", "--software", "none", "--customer", "none"],
+            ["AnnLi"],
+            "Software Stripe (never",
+        ),
         (["Clerk", "Cashier"], [], ["Clerk", "Cashier"], "Customer not named"),
         (
             ["Me, Website", "核心系统", "System administrator"],
@@ -165,6 +178,25 @@ def test_who_is_the_customer_staff_or_software(tmp_path, actors, flags, staff, s
     printed, journey = make(tmp_path, "journey" + "".join(f"\nAct: 3: {who}" for who in actors), *flags)
     assert list(journey.staff) == staff
     assert said in printed
+
+
+@pytest.mark.parametrize(
+    ("text", "flags", "said"),
+    [
+        (
+            "Step,Channel,Who,Minutes\nPay,Web,Me + Stripe,2\nLog,,Xero,0\nAsk,Web,Ann,5",
+            [],
+            "Ann if Ann is software, add --software NAME Software Stripe (guess), Xero (guess)",
+        ),
+        (
+            "graph LR\nA[Stripe: charges] --> B[Xero books it]",
+            ["--software", "Stripe", "--software", "xero"],
+            "Staff none Software Stripe, Xero",
+        ),
+    ],
+)
+def test_software_is_known_by_its_place_or_by_a_flag(tmp_path, text, flags, said):
+    assert said in make(tmp_path, text, *flags)[0]
 
 
 def test_a_short_wait_is_a_queue_unless_the_user_says_otherwise(tmp_path):
@@ -203,6 +235,7 @@ def test_an_endless_loop_gets_a_guessed_exit(tmp_path):
         ("sequenceDiagram\nA->>B: hello", [], "a flowchart with arrows"),
         ("graph LR\nA -->|9999 days| B", [], "sketch.md: touchpoints.A.next"),
         (DIAGRAM, ["--customer", "Nurs"], "did you mean Nurse?"),
+        (DIAGRAM, ["--software", "SAP"], "--software names nobody"),
         (TABLE, ["--column", "boss=Who"], "known: number, action"),
         (TABLE, ["--column", "who=Nots"], "did you mean Notes?"),
         (DIAGRAM, ["--column", "who=Nurse"], "no such column"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from journeysim.cli.text_tables import format_labelled, truncate
-from journeysim.journey.sketches.plan import Plan, format_duration
+from journeysim.journey.sketches.plan import Plan, format_duration, is_unknown
 from journeysim.language import _, join_with_commas, translate_lazy, translate_plural
 from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
 
@@ -18,6 +18,8 @@ def format_reading(plan: Plan, file_name: str) -> str:
     groups = [*dict.fromkeys(group for step in steps for group in plan.staff[step])]
     stages = [*dict.fromkeys(filter(None, (step.texts.get("stage") for step in steps)))]
     customers = _join(plan.customers) or _("not named")
+    software = _join(_mark(name, is_guess=is_guess) for name, is_guess in plan.software.items())
+    unknown = [] if sketch.is_export else [*filter(is_unknown, groups)]
     roles = _join(f"{role}={translate_lazy(heading)}" for role, heading in sketch.columns.items())
     sections = {
         _("Steps"): [f"{number}. {_describe_step(plan, step)}" for number, step in enumerate(steps, 1)],
@@ -35,9 +37,11 @@ def format_reading(plan: Plan, file_name: str) -> str:
             if [link.to for link in step.links] != [following]
         ],
         _("Customer"): [_mark(customers, is_guess=plan.is_customer_guessed)],
-        _("Staff"): [_join(groups) or _("none")],
-        _("Software"): [_("{names} (never paid or queued for)").format(names=_join(plan.software))]
-        * bool(plan.software),
+        _("Staff"): [_join(groups) or _("none")]
+        + [_("if {names} is software, add --software NAME").format(names=" / ".join(unknown))]
+        * bool(unknown),
+        _("Software"): [_("{names} (never paid or queued for)").format(names=software)] * bool(software)
+        + [_("if a guess is staff, add --software none")] * any(plan.software.values()),
         _("Columns"): [roles] * bool(roles),
         _("Guessed"): [
             *map(_describe_note, sketch.guesses),
@@ -46,9 +50,7 @@ def format_reading(plan: Plan, file_name: str) -> str:
         _("Not used"): [*map(_describe_note, sketch.unused)] or [_("nothing")],
     }
     head = translate_plural("Read {n} step from {file}.", "Read {n} steps from {file}.", len(steps))
-    hint = _(
-        "To correct this, edit the map, or start a new folder with --customer NAME or --column ROLE=NAME."
-    )
+    hint = _("To correct this, edit the map, or start a new folder with --customer, --software or --column.")
     lines = [line for label, texts in sections.items() for line in format_labelled(label, texts, 12)]
     return "\n".join([head.format(n=len(steps), file=file_name), "", *lines, "", hint, ""])
 

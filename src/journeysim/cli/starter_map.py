@@ -33,7 +33,7 @@ from journeysim.journey import (
     parse_spans,
 )
 from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
-from journeysim.journey.sketches.plan import plan_map
+from journeysim.journey.sketches.plan import Plan, plan_map
 from journeysim.journey.yaml.other_formats import refuse_bpmn
 from journeysim.language import (
     Language,
@@ -197,6 +197,7 @@ def write_branch(
     *,
     market: bool,
     customer: Sequence[str] = (),
+    software: Sequence[str] = (),
     column: Sequence[str] = (),
 ) -> None:
     """Create a branch's journey map and first scenario from the user's answers to prompts.
@@ -209,20 +210,26 @@ def write_branch(
     table : a table of customer counts that supplies the hours and arrivals, or a list of steps that supplies
         the journey. If None, the user is asked.
     market : whether to also ask about the branch's customer base.
-    customer, column : the values of the flags that correct how a sketch is read.
+    customer, software, column : the values of the flags that correct how a sketch is read.
     """
-    names = [name.strip().casefold() for name in customer]
-    sheets, sketch = ({}, Sketch()) if table is None else _read_source(table, _parse_columns(column), names)
-    if (customer or column) and not sketch.steps:
+    names, programs = ([name.strip().casefold() for name in each] for each in (customer, software))
+    sheets, sketch = (
+        ({}, Sketch()) if table is None else _read_source(table, _parse_columns(column), names + programs)
+    )
+    if (customer or software or column) and not sketch.steps:
         hint = lazy_format("give a sketch with --from; {}", lazy_format(_STEP_COLUMN_HINT))
         raise InputError.at(
-            "--customer" if customer else "--column", "no table of steps or diagram was found", hint=hint
+            "--customer" if customer else "--software" if software else "--column",
+            "no table of steps or diagram was found",
+            hint=hint,
         )
     name = sketch.title or folder.resolve().name.replace("-", " ").replace("_", " ").capitalize()
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row if isinstance(cell, str))
     with use_language(lang or _choose_default_language([step.name for step in sketch.steps] or cells)):
         if table and sketch.steps:
-            _write_sketch(folder, name, table, sketch, names, market=market)
+            with _blame(table):
+                plan = plan_map(sketch, names, programs)
+            _write_sketch(folder, name, table, plan, market=market)
             return
         branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets)
         estimate = _estimate_customers(
@@ -241,12 +248,8 @@ def write_branch(
         _write_files(folder, *texts, summary, when=format_extra_shift_time(branch))
 
 
-def _write_sketch(
-    folder: Path, name: str, file: Path, sketch: Sketch, customer_names: Sequence[str], *, market: bool
-) -> None:
+def _write_sketch(folder: Path, name: str, file: Path, plan: Plan, *, market: bool) -> None:
     """Create a map and a first scenario from a sketch, and say how it was understood."""
-    with _blame(file):
-        plan = plan_map(sketch, customer_names)
     text = render_sketch(name, plan)
     try:
         estimate = _estimate_customers(text, None)
@@ -616,13 +619,13 @@ def _parse_columns(settings: Sequence[str]) -> dict[str, str]:
 
 
 def _read_source(
-    table: Path, columns: Mapping[str, str], customers: Sequence[str]
+    table: Path, columns: Mapping[str, str], actors: Sequence[str]
 ) -> tuple[Mapping[str, Sheet], Sketch]:
     """Return the sketch in a file or, if it has none or holds customer counts, its sheets."""
     with _blame(table):
         with table.open("rb") as stream:
             refuse_bpmn(stream.read(10_000), str(table))
-        sketch = read_sketch(table, columns, customers)
+        sketch = read_sketch(table, columns, actors)
         if sketch.steps and (columns or not sketch.columns):
             check_length(sketch)
             return {}, sketch

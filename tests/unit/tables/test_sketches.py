@@ -51,6 +51,7 @@ def list_unused(sketch):
         [["Step", "Stage", "Action", *HEADER[2:]], ["1", *ROWS[0]], ["2", *ROWS[1]]],
         [*zip(HEADER, *ROWS, strict=True)],
         [["Our clinic"], *zip(["", *HEADER[1:]], *ROWS, strict=True)],
+        [*zip([""] * 5, ["No.", *"1234"], ["", *HEADER[1:]], *ROWS, strict=True)],
     ],
 )
 def test_layouts_give_the_same_steps(read, table):
@@ -177,6 +178,37 @@ def test_a_blueprint_says_what_staff_do_and_not_who_they_are(read):
         ("Sews", None, True),
         ("Takes it", (), False),
     ]
+
+
+def test_a_numbered_title_is_still_the_title(read):
+    sketch = read("1|Our clinic\n2|Step|Ask|Pay\n3|Who|Nurse|Clerk")
+    assert (sketch.title, [step.name for step in sketch.steps]) == ("Our clinic", ["Ask", "Pay"])
+
+
+def test_backstage_work_is_a_step_while_the_customer_is_away(read):
+    sketch = read(
+        "Step|Who|Backstage|Wait after\nQueue|Me|Opens up|\nApply|Clerk|Checks credit|3 days\n"
+        "Waits for the card|Me|Prints it|\nCollect|Clerk|Pulls the file|"
+    )
+    assert [(step.name, step.is_back_office, bool(step.wait_after)) for step in sketch.steps[1:]] == [
+        ("Apply", False, False),
+        ("Checks credit", True, True),
+        ("Waits for the card", False, False),
+        ("Prints it", True, False),
+        ("Collect", False, False),
+    ]
+    assert [step.links[0].to for step in sketch.steps[:-1]] == sketch.steps[1:]
+    assert list_unused(sketch) == [("row 2, Backstage", "Opens up"), ("row 5, Backstage", "Pulls the file")]
+
+
+def test_a_way_back_to_a_step_does_not_cut_it_off_from_the_one_above(read):
+    sketch = read("Step|Next\nClaim|\nOffer|Appeal 20%, End\nAppeal|Offer")
+    assert list_links(sketch)["Claim"] == [("Offer", 1, None)]
+
+
+def test_markdown_links_and_entities_become_text():
+    sketch = read_text_sketch("| Step | Who |\n|-|-|\n| [Book](a.html) &amp; pay | Me |", {})
+    assert sketch.steps[0].name == "Book & pay"
 
 
 def test_a_row_without_a_name_is_a_step_if_it_has_work_of_its_own(read):

@@ -28,14 +28,10 @@ from journeysim.tables.sketches.values import split_duration
 from journeysim.units import MINUTES_PER_DAY
 
 _GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
+_SUBJECT = r"\S+(?: \S+)??(?= [a-z]+s )|\w{0,2}系统(?=.)"
+"""The words that say who acts in a step's name, as in "System sends a reminder"."""
 _MAX_QUEUE_MIN = 60
 """The length from which a wait in a table is a delay between contacts, rather than the time in a queue."""
-_QUEUEING = re.compile(
-    r"\b(queu(e|e?ing)|in line|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
-    r"|排队|候诊|叫号|^等[候待]区?$",
-    re.IGNORECASE,
-)
-"""The name of a step that is only the wait for the next one, unlike a wait for a result."""
 
 
 @dataclass
@@ -45,7 +41,7 @@ class Plan:
     sketch: Sketch
     customers: list[str]
     is_customer_guessed: bool
-    software: list[str] = field(default_factory=list)
+    software: dict[str, bool] = field(default_factory=dict)  # whether each is a guess, by name
     staff: dict[Step, tuple[str, ...]] = field(default_factory=dict)  # the groups that serve each step
     guessed_staff: set[Step] = field(default_factory=set)  # the steps whose staff are a guess
 
@@ -74,17 +70,18 @@ def get_minutes(step: Step) -> float:
     return (step.duration or _GUESSED_TIME).minutes
 
 
-def plan_map(sketch: Sketch, customers: Collection[str]) -> Plan:
+def plan_map(sketch: Sketch, customers: Collection[str], software: Collection[str] = ()) -> Plan:
     """Decide what a sketch leaves open, changing its steps and adding to its guesses and omissions.
 
     Raises
     ------
     DataFileError
-        If no actor has a name in ``customers``.
+        If no actor has a name in ``customers`` or ``software``.
     """
     _keep_reachable(sketch)
     _add_steps_for_delayed_endings(sketch)
-    plan = Plan(sketch, *_find_customers(sketch, customers))
+    plan = Plan(sketch, *_find_customers(sketch, customers, software))
+    _find_software(plan, software)
     spellings: dict[str, str] = {}
     for step in sketch.steps:
         _mark_back_office(plan, step)
@@ -149,7 +146,16 @@ def _keep_reachable(sketch: Sketch) -> None:
         trapped = [step for step in trapped if step not in freed]
 
 
-def _find_customers(sketch: Sketch, named: Collection[str]) -> tuple[list[str], bool]:
+def _check_names(flag: str, names: Collection[str], actors: Collection[str]) -> None:
+    """Raise `DataFileError` if a flag has a name that no actor has."""
+    for name in {*names} - {actor.casefold() for actor in actors} - {"none"}:
+        hint = suggest_name(name, actors) or lazy_format("known: {}", ", ".join([*actors, "none"]))
+        raise DataFileError("file", lazy_format("{} names nobody in this sketch", flag), name, hint)
+
+
+def _find_customers(
+    sketch: Sketch, named: Collection[str], software: Collection[str]
+) -> tuple[list[str], bool]:
     """Return the actors who are the customer, and whether that is a guess.
 
     An actor is recognised by a word for customers, or else by accompanying others and appearing in the title.
@@ -157,9 +163,8 @@ def _find_customers(sketch: Sketch, named: Collection[str]) -> tuple[list[str], 
     """
     casts = [step.actors for step in sketch.steps if step.actors]
     actors = [*dict.fromkeys(actor for cast in casts for actor in cast)]
-    for name in {*named} - {actor.casefold() for actor in actors} - {"none"}:
-        hint = suggest_name(name, actors) or lazy_format("known: {}", ", ".join([*actors, "none"]))
-        raise DataFileError("file", "--customer names nobody in this sketch", name, hint)
+    _check_names("--customer", named, actors)
+    actors = [actor for actor in actors if actor.casefold() not in software]
     known = [
         actor
         for actor in actors
@@ -191,6 +196,47 @@ def _find_customers(sketch: Sketch, named: Collection[str]) -> tuple[list[str], 
     return best, bool(best)
 
 
+def _find_software(plan: Plan, named: Collection[str]) -> None:
+    """Find the actors that are software, including those that begin a step's name, as in "SAP sends it".
+
+    Unless ``named`` has "none", a name that is no job is a guess if it looks like a product's, or if it only
+    ever takes no time or accompanies the customer online.
+    """
+    sketch, steps_by_actor = plan.sketch, dict[str, list[Step]]()
+    subjects = "|".join([*(rf"(?i:{re.escape(name)})(?![a-z])" for name in named), _SUBJECT])
+    for step in sketch.steps:
+        for actor in re.findall(f"^(?:{subjects})", step.name) if step.actors is None else step.actors:
+            steps_by_actor.setdefault(actor, []).append(step)
+    _check_names("--software", named, steps_by_actor)
+
+    def is_unattended(step: Step) -> bool:
+        is_online = words.ONLINE.search(step.texts.get("channel", ""))
+        has_customer = any(actor in plan.customers for actor in step.actors or ())
+        return bool(
+            step.actors and ((is_online and has_customer) or (step.duration and not step.duration.minutes))
+        )
+
+    may_guess = not (sketch.is_export or "none" in named)
+    for name, steps in steps_by_actor.items():
+        is_known = name.casefold() in named or (words.SOFTWARE.search(name) and not sketch.is_export)
+        is_likely = is_unknown(name) and (words.PRODUCT.search(name) or all(map(is_unattended, steps)))
+        if name not in plan.customers and (is_known or (may_guess and is_likely)):
+            plan.software[name] = not is_known
+            for step in steps:
+                step.actors = step.actors or (name,)
+
+
+def is_unknown(actor: str) -> bool:
+    """Return whether nothing in an actor's name shows it to be a person, a team, a machine or nobody."""
+    parts = [actor, *re.split("(?<=[a-z])(?=[A-Z])| ", actor)]
+    kinds = (words.JOB, words.CUSTOMER, words.PERSON)
+    return not (
+        any(kind.search(part) for kind in kinds for part in parts)
+        or words.NOBODY.fullmatch(actor)
+        or MACHINE_NAME.search(actor.lower())
+    )
+
+
 def _mark_back_office(plan: Plan, step: Step) -> None:
     """Mark a step whose channel, stage or only actor is the back office, unless it begins the journey."""
     sketch, who = plan.sketch, step.name if step.actors is None else ", ".join(step.actors)
@@ -209,8 +255,7 @@ def _choose_staff(plan: Plan, step: Step) -> list[str]:
     sketch = plan.sketch
     if step.actors is None:
         plan.guessed_staff.add(step)
-        subject = re.split(r" [a-z]+s |(?<=系统)", step.name)[0]  # as in "System sends a reminder"
-        if words.SOFTWARE.search(subject) and len(subject.split()) <= 2:
+        if words.SOFTWARE.search(step.name) and len(step.name.split()) <= 2:
             return []
         if step.is_back_office:
             return [_("back office")]
@@ -221,13 +266,10 @@ def _choose_staff(plan: Plan, step: Step) -> list[str]:
             step.name
         )
         return [] if is_alone or is_ending else [_("staff")]
-    others = [actor for actor in step.actors if actor not in plan.customers]
+    others = [actor for actor in step.actors if actor not in (*plan.customers, *plan.software)]
     if sketch.is_export:
         return others
-    plan.software += [
-        actor for actor in others if words.SOFTWARE.search(actor) and actor not in plan.software
-    ]
-    staff = [actor for actor in others if actor not in plan.software and not words.NOBODY.fullmatch(actor)]
+    staff = [actor for actor in others if not words.NOBODY.fullmatch(actor)]
     if len(staff) > 1 or (staff and plan.is_customer_guessed):
         plan.guessed_staff.add(step)
     if staff[1:]:
@@ -263,7 +305,7 @@ def _move_waits_to_links(plan: Plan) -> None:
             following
             and plan.staff[following]
             and not (plan.staff[step] or step.is_back_office or following.is_back_office)
-            and _QUEUEING.search(step.name)
+            and words.QUEUEING.search(step.name)
         ):
             step.duration, step.remarks[_("Simulated as the queue for")] = _NO_TIME, following.name
             if long and long.minutes:

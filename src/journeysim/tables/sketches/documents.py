@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import html
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -46,13 +47,13 @@ class _Block(NamedTuple):
     rank: float  # the first of the highest is read: a journey, a table by its columns, or else a flowchart
 
 
-def read_sketch(path: Path, columns: Mapping[str, str], customers: Collection[str] = ()) -> Sketch:
+def read_sketch(path: Path, columns: Mapping[str, str], actors: Collection[str] = ()) -> Sketch:
     """Return the sketch in a file. It has no steps if the file holds none.
 
     Parameters
     ----------
     columns : the roles that the user chose, by heading in lower case.
-    customers : the names that the user gave the customer, in lower case.
+    actors : the names that the user gave the customer or software, in lower case.
 
     Raises
     ------
@@ -64,7 +65,7 @@ def read_sketch(path: Path, columns: Mapping[str, str], customers: Collection[st
     if detect_file_kind(path) in ("text", "web page"):
         raw = path.read_bytes()
         text = raw.decode(require_encoding(raw), "replace")
-        sketch = read_text_sketch(text, columns, customers)
+        sketch = read_text_sketch(text, columns, actors)
         headings = {*map(_to_plain, re.split(r"[|\n]", text[:100_000]))}
     # The commas in a document's prose do not make it a table.
     is_document = path.suffix.lower() == ".md" and len(re.findall(r"(?m)^#+ ", text)) > 1
@@ -94,12 +95,12 @@ def _make_length_error(limit: int) -> DataFileError:
     )
 
 
-def read_text_sketch(text: str, columns: Mapping[str, str], customers: Collection[str] = ()) -> Sketch:
+def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[str] = ()) -> Sketch:
     """Return the sketch in a Mermaid or Markdown text. It has no steps if the text holds none."""
     if not re.search(r"(?i)journey|flowchart|graph|-:? ?\||\| ?:?-", text):
         return Sketch()
     lines = [" ".join(line.split()) for line in re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))]
-    blocks = [*_find_diagrams(lines, customers), *_find_tables(lines, columns)]
+    blocks = [*_find_diagrams(lines, actors), *_find_tables(lines, columns)]
     blocks = [block for block in blocks if block.sketch.steps]
     if not blocks:
         return Sketch()
@@ -127,7 +128,7 @@ def read_text_sketch(text: str, columns: Mapping[str, str], customers: Collectio
     return sketch
 
 
-def _find_diagrams(lines: Sequence[str], customers: Collection[str]) -> Iterator[_Block]:
+def _find_diagrams(lines: Sequence[str], actors: Collection[str]) -> Iterator[_Block]:
     """Yield the Mermaid diagrams in a text, each of which ends at a fence or at the next diagram."""
     lines = _DESCRIPTION.sub(lambda found: "\n" * found[0].count("\n"), "\n".join(lines)).split("\n")
     ends = [n for n, line in enumerate(lines) if _FENCE.fullmatch(line) or _DIAGRAM_START.fullmatch(line)]
@@ -140,7 +141,7 @@ def _find_diagrams(lines: Sequence[str], customers: Collection[str]) -> Iterator
                 raise _make_length_error(MAX_DIAGRAM_STEPS)
             if "touchpoints:" in body.values():
                 continue  # a map whose first key has lost its colon
-            sketch, used = read_journey(body) if start[1] else read_flowchart(body, customers)
+            sketch, used = read_journey(body) if start[1] else read_flowchart(body, actors)
             used |= set() if body[first] else {first}
             yield _Block(sketch, range(first, max(body) + 1), used, inf if start[1] else _FLOWCHART_RANK)
 
@@ -165,7 +166,7 @@ def _find_tables(lines: Sequence[str], columns: Mapping[str, str]) -> Iterator[_
 def _to_plain(cell: str) -> str:
     """Return the text of a Markdown cell without its markup."""
     cell = re.sub(r"(\*\*|`)(.+?)\1|^\s*([*_]+)(.+?)\3\s*$", r"\2\4", re.sub(r"(?i)<br ?/?>", " ", cell))
-    return " ".join(cell.replace(r"\|", "|").split())
+    return " ".join(html.unescape(re.sub(r"\[([^\]]+)\]\(\S+\)", r"\1", cell)).replace(r"\|", "|").split())
 
 
 def _pad(rows: Sequence[list[str]]) -> list[list[str]]:

@@ -49,7 +49,7 @@ _MAX_NODES = 1000
 _INSTANT = WrittenDuration(0)
 
 
-def read_flowchart(lines: Mapping[int, str], customers: Collection[str]) -> tuple[Sketch, set[int]]:
+def read_flowchart(lines: Mapping[int, str], named: Collection[str]) -> tuple[Sketch, set[int]]:
     """Return the steps in the numbered lines that follow ``flowchart``, and the numbers of the lines used."""
     chart, used, pending = _Chart(), set[int](), dict[int, str]()
     for number, line in lines.items():
@@ -67,7 +67,7 @@ def read_flowchart(lines: Mapping[int, str], customers: Collection[str]) -> tupl
             used.update(pending)
             chart.sketch.unused += [Note(name_lines(min(pending), number), part) for part in left]
         pending.clear()
-    return (chart.build(customers), used) if chart.arrows else (Sketch(), set())
+    return (chart.build(named), used) if chart.arrows else (Sketch(), set())
 
 
 def _to_plain(label: str) -> str:
@@ -76,14 +76,18 @@ def _to_plain(label: str) -> str:
     return decode_entities(re.sub(r"</?[a-z]+>|\*\*|fa[bsr]?:fa-[\w-]+", "", label)).strip()
 
 
-def _parse_node(label: str) -> Step:
+def _parse_node(label: str, named: Collection[str]) -> Step:
     """Return the step for a label, which can give an actor and a duration: ``Clerk: checks (5 min)``."""
     step, name = Step(""), label
     for part in re.findall(r"(?<=[(（\n,，:：])[^()（）\n,，:：]+|^[^\n:：]+(?=[:：])", label):
         duration, rest = split_duration(part.strip())
         if duration and not rest and not step.duration:
             step.duration = duration
-        elif words.is_actor(part.strip()) and len(part.split()) <= 2 and not step.actors:
+        elif not step.actors and (
+            part.strip().casefold() in named
+            or (words.is_actor(part.strip()) and len(part.split()) <= 2)
+            or (words.PRODUCT.search(part) and len(part.split()) == 1)
+        ):
             step.actors = (part.strip(),)
         else:
             continue
@@ -149,13 +153,15 @@ class _Chart:
             if not arrow[0].startswith("~"):
                 self.arrows += [(one["id"], other["id"], label) for one, other in product(sources, targets)]
 
-    def build(self, customers: Collection[str]) -> Sketch:
+    def build(self, named: Collection[str]) -> Sketch:
         """Return the sketch, in which decisions, the start and the end have become links."""
         steps = {
-            name: _parse_node(text) for name, text in self._labels.items() if name not in self._subgraphs
+            name: _parse_node(text, named)
+            for name, text in self._labels.items()
+            if name not in self._subgraphs
         }
         decisions = {steps[name] for name in self._decisions & steps.keys() if not steps[name].actors}
-        members = self._apply_subgraphs(steps, customers)
+        members = self._apply_subgraphs(steps, named)
         for source, target, label in self.arrows:
             # An arrow at a subgraph leaves its last node or enters its first.
             sources, targets = (
@@ -192,12 +198,10 @@ class _Chart:
         self.sketch.steps = _sort_by_flow(nodes)
         return self.sketch
 
-    def _apply_subgraphs(
-        self, steps: Mapping[str, Step], customers: Collection[str]
-    ) -> dict[str, list[Step]]:
+    def _apply_subgraphs(self, steps: Mapping[str, Step], named: Collection[str]) -> dict[str, list[Step]]:
         """Make each subgraph an actor's lane or a stage, and return its steps by its id."""
         titles = [title for title, _nodes in self._subgraphs.values()]
-        are_lanes = any(words.CUSTOMER.fullmatch(title) or title.casefold() in customers for title in titles)
+        are_lanes = any(words.CUSTOMER.fullmatch(title) or title.casefold() in named for title in titles)
         members, claimed = dict[str, list[Step]](), dict[str, str]()
         for name, (title, nodes) in self._subgraphs.items():
             # As in Mermaid, a node belongs to the first subgraph that mentions it, and to those inside that.

@@ -11,8 +11,17 @@ from journeysim.language import lazy_format
 from journeysim.tables.plain_text import BLANK_MARKERS
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.headings import match_headings, settle_roles
-from journeysim.tables.sketches.model import Link, Note, Sketch, Step, name_lines
+from journeysim.tables.sketches.model import (
+    Link,
+    Note,
+    Sketch,
+    Step,
+    add_durations,
+    list_reachable,
+    name_lines,
+)
 from journeysim.tables.sketches.values import find_unit_min, parse_duration, parse_link
+from journeysim.units import MINUTES_PER_DAY
 
 MAX_STEPS = 200
 _HEADER_ROWS = 50
@@ -31,6 +40,8 @@ _NO = re.compile(r"n|no|nein|false|0|否|[×✗❌]|front[- ]?(office|stage)?|�
 _NO_TITLE = re.compile(r"steps?|步骤|环节|sep=.?|[#`].*", re.IGNORECASE)
 _UNKNOWN = re.compile(r"[?？]+|unknown|tb[cd]|待定|不详|#.*", re.IGNORECASE)
 _BLANKS = frozenset(BLANK_MARKERS) - {"unknown"}
+_ONE_TEXT = re.compile(r"(\d+\.?\t(?=\D))?[^\t]*")
+"""The cells of a row, joined by tabs, if they are one text with or without the row's number."""
 _DITTO = ("〃", '"', "^^", "ditto", "同上")
 
 
@@ -82,15 +93,18 @@ def read_step_table(grid: Grid, given: Mapping[str, str]) -> tuple[Sketch, int]:
     """
     rows, title = [*grid.rows], ""
     filled = [number for number, row in enumerate(rows) if any(row)]
-    wide = next((number for number in filled if _list_own(rows[number])[1:]), 0)
+    wide = next(
+        (number for number in filled if not _ONE_TEXT.fullmatch("\t".join(_list_own(rows[number])))), 0
+    )
     for number in (number for number in filled if number < wide):
         if not title and not _NO_TITLE.fullmatch(text := max(rows[number])):
             title, rows[number] = text, [""] * len(rows[0])
     grid, candidates = replace(grid, rows=rows), []
     for table in (grid, grid.turn()) if 1 < len(filled) <= MAX_STEPS else (grid,):
         for top in islice((number for number, row in enumerate(table.rows[:-1]) if any(row)), _HEADER_ROWS):
-            # Headings can take two rows, of which the lower leaves gaps.
-            above = table.rows[top - 1] if top and len(_list_own(table.rows[top - 1])) > 1 else ()
+            # Headings can take two rows, of which the lower leaves gaps. A numbering is no such row.
+            texts = [cell for cell in _list_own(table.rows[top - 1]) if any(map(str.isalpha, cell))]
+            above = table.rows[top - 1] if top and texts[1:] else ()
             header = [own or upper for own, upper in zip_longest(table.rows[top], above, fillvalue="")]
             roles, score = match_headings(header, given)
             if not table.is_turned or _are_headings(header, len(roles), score):
@@ -107,6 +121,18 @@ def read_step_table(grid: Grid, given: Mapping[str, str]) -> tuple[Sketch, int]:
                 sketch.guesses.append(Note(table.name_column(guessed), header[guessed], reason))
             return replace(sketch, title=title), score
     return Sketch(), 0
+
+
+def _is_left_alone(step: Step) -> bool:
+    """Return whether a step is a wait for a result, or a contact after which the customer goes away."""
+    following = [link.to for link in step.links if link.to and not link.to.is_back_office]
+    delays = [step.wait_after, *(link.delay for link in step.links), *(to.wait_before for to in following)]
+    times = [step.duration, *(to.queue_wait for to in following)]
+    return bool(following and not step.is_back_office) and bool(
+        add_durations(*delays)
+        or any(time and time.minutes >= MINUTES_PER_DAY for time in times)
+        or (words.WAITING.search(step.name) and not words.QUEUEING.search(step.name))
+    )
 
 
 class _TableReader:
@@ -140,6 +166,7 @@ class _TableReader:
         stages = {step.texts["stage"] for step in sketch.steps}
         sketch.unused += [row for row in self._stage_rows if row.text not in stages]
         self._link_steps()
+        self._add_work_behind()
         for index in range(len(self._header)):
             self._note_column(index)
         return sketch
@@ -274,10 +301,34 @@ class _TableReader:
                 self._sketch.complete_shares(
                     step, None if following in {link.to for link in step.links} else following
                 )
-            elif following in targets and following and (is_explicit or words.LOSS.search(following.name)):
+            elif (
+                following in targets
+                and following
+                and (is_explicit or words.LOSS.search(following.name))
+                and following in list_reachable(steps[:1])
+            ):
                 step.links = [Link(None, 1, is_guess=True)]  # the row below belongs to another branch
             elif following:
                 step.links = [Link(following, 1)]
+
+    def _add_work_behind(self) -> None:
+        """Make the backstage work beside a contact a step after it, if the customer is then away."""
+        steps, at = self._sketch.steps, self._roles.get("back_office", -1)
+        for step, (number, cells) in self._cells.items():
+            cell = (number, cells.get("back_office", ""))
+            if cell in self._unread.get(at, ()) and _is_left_alone(step) and len(steps) < MAX_STEPS:
+                self._unread[at].remove(cell)
+                work = Step(step.remarks.pop(self._header[at] or str(at + 1)), is_back_office=True)
+                work.texts["stage"], work.links, work.wait_after = (
+                    step.texts["stage"],
+                    step.links,
+                    step.wait_after,
+                )
+                step.links, step.wait_after = [Link(work, 1)], None
+                steps.insert(steps.index(step) + 1, work)
+                self._sketch.guesses.append(
+                    Note(work.name, "", lazy_format("done while the customer is away"))
+                )
 
     def _parse_next(self, text: str) -> list[Link]:
         """Return the links in a cell such as ``Sign 70%, End 30%``, or none if a part of it names no step."""

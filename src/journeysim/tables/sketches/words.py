@@ -34,13 +34,17 @@ SOFTWARE = _compile(
     _LAST_WORD,
 )
 JOB = _compile(
-    "staff|team|employee|clerk|teller|cashier|agent|advis[eo]r|officer|manager|analyst|assistant|nurse|doctor"
+    "staff|team|crew|employee|clerk|teller|cashier|agent|advis[eo]r|officer|manager|analyst|assistant|nurse|doctor"
     "|receptionist|reception|desk|technician|specialist|underwriter|operator|attendant|handler|supervisor"
     "|department|back[- ]?office|bank|branch|support|sales|atendente"
     "|berater(in)?|mitarbeiter(in)?|sachbearbeiter(in)?|conseiller",
-    "[员員师師岗部]|经理|主管|医生|护士|客服|柜台|[前后]台|团队|中心|银行|网点",
+    "[员員师師岗部]|员工|经理|主管|医生|护士|客服|柜台|[前后]台|团队|中心|银行|网点",
     _LAST_WORD,
 )
+PERSON = re.compile(r"[a-z]{2}(er|or|ista?|ant|ian|eon|ee|man)s?$|^(Ma?c|D[ei]|L[ae])$|[人者长官工生]$")
+"""The form of a word for a person, such as Engineer, or of the start of a surname, such as Mc."""
+PRODUCT = re.compile(r"[a-z][A-Z]|\w\w\.(com|net|org|io|ai|app|gov|cn|de|uk)$")
+"""The form of a product's name, such as DocuSign or gov.uk."""
 ONLINE = _compile(
     "online|web|website|app|portal|internet|upload|e-?mail|sms|self[- ]service|automatic(ally)?",
     "线上|在线|网上|网站|官网|网银|手机银行|小程序|微信|短信|上传|自助|自动",
@@ -51,6 +55,12 @@ CHANNEL = _compile(
 )
 BACK_OFFICE = _compile("back[- ]?(office|stage)|behind the scenes", "[后後][台臺]|幕后")
 WAITING = _compile("^a?wait(ing)?|^delay", "^等")
+QUEUEING = re.compile(
+    r"\b(queu(e|e?ing)|in line|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
+    r"|排队|候诊|叫号|^等[候待]区?$",
+    re.IGNORECASE,
+)
+"""The name of a step that is only the wait for the next one, unlike a wait for a result."""
 START = _compile("start|begin", "[开開]始|起点")
 END = _compile("ende?|stop|finish(ed)?|done|exit|leave", "[结結]束|终点|完成|办结|离开")
 LOSS = _compile(
