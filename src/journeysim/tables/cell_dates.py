@@ -20,7 +20,7 @@ from journeysim.units import REFERENCE_MONDAY, WEEKDAYS
 DateOrder = Literal["dmy", "mdy", "ymd"]
 AmbiguousDate = tuple[int, int, int]
 """A date that ends with the year: day and month in either order, then the year."""
-_MONTHS_PER_YEAR = 12
+MONTHS_PER_YEAR = 12
 _MIN_DATES_FOR_ORDER = 3
 """Minimum number of dates needed to infer the day/month order from their spread."""
 _MIN_WEEKDAY_PREFIX = 5
@@ -153,7 +153,7 @@ def format_day(day: date) -> str:
 def parse_title_month(text: str) -> tuple[int, int] | None:
     """Return the year and month in a title such as ``城东支行 2026年10月``, or None."""
     match = _YEAR_AND_MONTH.search(text)
-    return (int(match[1]), int(match[2])) if match and 1 <= int(match[2]) <= _MONTHS_PER_YEAR else None
+    return (int(match[1]), int(match[2])) if match and 1 <= int(match[2]) <= MONTHS_PER_YEAR else None
 
 
 def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[date]:
@@ -262,8 +262,8 @@ def infer_month_position(cells: Sequence[Cell]) -> int | None:
     """
     dates = [match for cell in cells if (match := _SLASHED_DATE.fullmatch(str(cell)))]
     first, second = ({int(date[place]) for date in dates} for place in (1, 2))
-    if max(first | second, default=0) > _MONTHS_PER_YEAR:
-        return 2 if max(first) > _MONTHS_PER_YEAR else 1
+    if max(first | second, default=0) > MONTHS_PER_YEAR:
+        return 2 if max(first) > MONTHS_PER_YEAR else 1
     return None if len(first) == len(second) else 2 if len(first) == 1 else 1 if len(second) == 1 else None
 
 
@@ -336,9 +336,9 @@ def find_possible_orders(dates: Collection[AmbiguousDate]) -> frozenset[DateOrde
     Both are returned if the dates are ambiguous, and neither if the orders are mixed.
     """
     orders: set[DateOrder] = set()
-    if all(second <= _MONTHS_PER_YEAR for _, second, _ in dates):
+    if all(second <= MONTHS_PER_YEAR for _, second, _ in dates):
         orders.add("dmy")
-    if all(first <= _MONTHS_PER_YEAR for first, _, _ in dates):
+    if all(first <= MONTHS_PER_YEAR for first, _, _ in dates):
         orders.add("mdy")
     return frozenset({"dmy"} if all(first == second for first, second, _ in dates) else orders)
 

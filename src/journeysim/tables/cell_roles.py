@@ -28,6 +28,7 @@ from journeysim.tables.timestamps import (
     parse_durations_with_units,
     parse_times,
 )
+from journeysim.units import BoolArray
 
 RARE_SHARE, FREQUENT_SHARE = 0.03, 0.1
 """A rule holds if violations are rarer than the first share, and fails if they exceed the second."""
@@ -54,9 +55,9 @@ def compute_overlap_share(server: pl.Series, start: pl.Series, end: pl.Series) -
     return float(frame.select(late.over("server").fill_null(value=False).mean()).item() or 0.0)
 
 
-def share_true(rows: pl.Series) -> float:
-    """Return the share of true values in a Boolean series, ignoring nulls."""
-    return float(rows.mean() or 0.0)  # type: ignore[arg-type]
+def share_true(rows: pl.Series | BoolArray) -> float:
+    """Return the share of true values in a series or an array, ignoring nulls, or 0 if it has none."""
+    return float(rows.mean() or 0.0) if len(rows) else 0.0  # type: ignore[arg-type]
 
 
 def find_categorical_columns(cells: pl.DataFrame, names: Collection[str]) -> list[str]:

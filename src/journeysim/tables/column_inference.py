@@ -22,11 +22,12 @@ from journeysim.tables.cell_roles import (
     find_categorical_columns,
     infer_content_kinds,
     parse_time_column,
+    share_true,
 )
 from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
 from journeysim.tables.limits import MAX_COLUMNS_COMPARED, choose_likeliest_columns
 from journeysim.tables.timestamps import DURATION_UNITS, parse_durations
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.units import FloatArray, IntArray
 
 _SAMPLE_ROWS = 2500
 """Number of rows, earliest first, on which mappings are compared."""
@@ -424,11 +425,6 @@ _WORST_SCORE = -12.0
 _GOLDEN_FRACTION = (5**0.5 - 1) / 2
 """The fractional parts of this number's multiples are spread evenly and irregularly over 0 to 1."""
 Values = TypeVar("Values", FloatArray, IntArray)
-
-
-def share_true(rows: BoolArray) -> float:
-    """Return the share of true values in an array, or 0 if it is empty."""
-    return float(np.mean(rows)) if len(rows) else 0.0
 
 
 def _median(values: FloatArray) -> float:

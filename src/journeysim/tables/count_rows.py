@@ -41,7 +41,7 @@ _MAX_COLUMNS_TRIED = 5
 _MAX_TEXT_COLUMNS = 200
 _MIN_HOUR_ROW_SHARE = 0.9
 """Minimum share of dated rows that must hold an hour if the heading does not identify the column."""
-_NOON_MIN = MINUTES_PER_DAY // 2
+NOON_MIN = MINUTES_PER_DAY // 2
 _MAX_LUNCH_MIN = 180
 
 
@@ -85,7 +85,7 @@ def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
     """
     turn = next((at for at, (before, after) in enumerate(pairwise(minutes), 1) if after < before), 0)
     morning, rest = minutes[:turn], minutes[turn:]
-    is_after_lunch = morning and 0 < rest[0] + _NOON_MIN - morning[-1] <= _MAX_LUNCH_MIN
+    is_after_lunch = morning and 0 < rest[0] + NOON_MIN - morning[-1] <= _MAX_LUNCH_MIN
     return rest if is_after_lunch and [*rest] == sorted(rest) and rest[-1] < morning[0] else ()
 
 
@@ -205,7 +205,7 @@ def _pivot(
     used = choose({name: [cells[row] for row in row_times] for name, cells in counts.items()}, labels)
     afternoon = find_afternoon_times([*dict.fromkeys(minute for _, minute in row_times.values())])
     cells: dict[tuple[date, int], Cell] = {
-        (day, minute + _NOON_MIN * (minute in afternoon)): sum_counts([counts[name][row] for name in used])
+        (day, minute + NOON_MIN * (minute in afternoon)): sum_counts([counts[name][row] for name in used])
         for row, (day, minute) in row_times.items()
     }
     days = dict(enumerate(sorted({day for day, _ in cells}), 1))

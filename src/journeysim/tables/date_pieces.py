@@ -10,7 +10,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.language import lazy_format
-from journeysim.tables.cell_dates import parse_title_dates
+from journeysim.tables.cell_dates import MONTHS_PER_YEAR, parse_title_dates
 from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
 from journeysim.tables.spreadsheets import SheetTitle
 from journeysim.units import BoolArray, FloatArray, IntArray
@@ -119,7 +119,7 @@ def _are_times_not_dates(column: pl.Series) -> bool:
         (first == 0)
         | (second == 0)
         | (second > 31)
-        | ((first > _MONTHS_PER_YEAR) & (second > _MONTHS_PER_YEAR))
+        | ((first > MONTHS_PER_YEAR) & (second > MONTHS_PER_YEAR))
     )
     return bool(impossible.sum() > _MAX_INVALID_DATE_SHARE * len(parts))
 
@@ -251,7 +251,6 @@ _WORD_AFTER_TIME = r"^(?<date>.*?)(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?) ?(?<w
 _DATE_PARTS = r"^(?<first>\d{1,4})[-/.](?<second>\d{1,2})[-/.](?<third>\d{1,4})(?<rest>\D.*)?$"
 _MIN_MATCH_SHARE, _MAX_BACKWARD_SHARE, _MIN_SCORE_GAP = 0.95, 0.05, 0.002
 _DAYTIME_HOURS = (7, 20)
-_MONTHS_PER_YEAR = 12
 
 
 def convert_to_24_hour(text: pl.Series) -> pl.Series:
@@ -266,7 +265,7 @@ def convert_to_24_hour(text: pl.Series) -> pl.Series:
         if len(words) != 2 or known.height < _MIN_MATCH_SHARE * text.count():
             continue
         hour = parts["hour"].cast(pl.Int64)
-        if int(hour.max() or 0) > _MONTHS_PER_YEAR:  # type: ignore[arg-type]
+        if int(hour.max() or 0) > MONTHS_PER_YEAR:  # type: ignore[arg-type]
             return text
         penalties = []
         for afternoon in words:
@@ -335,14 +334,14 @@ def _has_mixed_orders(is_iso: BoolArray, one: FloatArray, other: FloatArray) -> 
 
     This includes ISO dates whose day and month may be swapped.
     """
-    both = (one[~is_iso] > _MONTHS_PER_YEAR).any() and (other[~is_iso] > _MONTHS_PER_YEAR).any()
-    swapped = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > _MONTHS_PER_YEAR).any()
+    both = (one[~is_iso] > MONTHS_PER_YEAR).any() and (other[~is_iso] > MONTHS_PER_YEAR).any()
+    swapped = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > MONTHS_PER_YEAR).any()
     return bool(both or swapped)
 
 
 def _to_epoch_days(year: FloatArray, month: FloatArray, day: FloatArray) -> FloatArray:
     """Return the days since 1970 for each date, or NaN for an invalid date."""
-    is_date = (month >= 1) & (month <= _MONTHS_PER_YEAR) & (day >= 1) & (day <= 31) & np.isfinite(year)
+    is_date = (month >= 1) & (month <= MONTHS_PER_YEAR) & (day >= 1) & (day <= 31) & np.isfinite(year)
     months: IntArray = np.where(is_date, (year - 1970) * 12 + month - 1, 0).astype(np.int64)
     first = months.astype("datetime64[M]").astype("datetime64[D]").astype(np.float64)
     return np.where(is_date, first + day - 1, np.nan)

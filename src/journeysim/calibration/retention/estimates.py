@@ -11,13 +11,12 @@ import polars as pl
 from journeysim.calibration.retention.life_tables import LifeTable, pool_tables, to_annual_churn
 from journeysim.calibration.retention.period_totals import UNKNOWN_YEAR
 from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.tenure_fit import MAX_NEWCOMER, RetentionFit
+from journeysim.calibration.retention.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import LIFETIME_MONTHS, MAX_SPREAD, MONTHS_PER_YEAR
 from journeysim.statistics import estimate_mean, ratio_of_means
 from journeysim.units import FloatArray
 
-_Z_95 = 1.96
 _WIDE_RATIO = 1.4
 """The ratio between recorded and fitted churn above which they differ widely."""
 _MAX_PLAUSIBLE_CHURN = 0.5
@@ -70,7 +69,7 @@ def estimate_annual_churn(table: LifeTable, files: str) -> FittedParameter:
     """Estimate annual churn from totals by period."""
     hazard, exposure, lost = table.estimate_hazard(), table.customer_months, table.lost.sum()
     # A few periods can agree more closely than chance implies, so use the Poisson error as a minimum.
-    poisson = _Z_95 * math.sqrt(max(lost, 1.0)) / exposure.sum() if table.has_counts else 0.0
+    poisson = Z_95 * math.sqrt(max(lost, 1.0)) / exposure.sum() if table.has_counts else 0.0
     half = max(poisson, ratio_of_means(table.lost, exposure).half_width)
     share, low, high = (to_annual_churn(hazard + offset) for offset in (0.0, -half, half))
     basis = _describe_span(table.start, table.end)

@@ -15,7 +15,7 @@ from journeysim.units import FloatArray
 POOR_FIT_THRESHOLD = 0.02
 """Gap between fitted and observed survival above which a fit is poor, unless chance explains the gap."""
 _Z_THRESHOLD = 3.0
-_Z_95 = 1.96
+Z_95 = 1.96
 _DIFFERENCE_STEP = 1e-5
 _MIN_SPREAD_GAIN = 0.125
 """The gain in log likelihood below which the spread is set to 0, which is half a standard error.
@@ -76,7 +76,7 @@ class RetentionFit:
         slopes = self._differentiate(lambda curve: _predict_churn(curve, self.tables))
         information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
         gradient = self._differentiate(quantity)
-        half = _Z_95 * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
+        half = Z_95 * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
         return max(quantity(self.curve) - half, 0.0), min(quantity(self.curve) + half, limit)
 
     def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
