@@ -1,8 +1,10 @@
 /* Single passes over a month's visits, stories and people, each of which replaces many NumPy operations. */
+#include <math.h>
 #include <stdint.h>
 
 #include "export.h"
 #include "harm_causes.h"
+#include "warm_cache.h"
 
 /* Visits whose scores are sampled; `harm` is by cause, then visit. */
 typedef struct {
@@ -14,8 +16,9 @@ typedef struct {
 
 /* Lists the visits whose visitor is a customer of `bank`, and returns their number. */
 EXPORT int64_t find_visits_to_bank(
-    int64_t *restrict row, const SampledColumns *all, const int64_t *current_bank, int64_t bank) {
+    int64_t *restrict row, const SampledColumns *all, const int64_t *current_bank, int64_t people, int64_t bank) {
     int64_t count = 0;
+    warm_cache(current_bank, people, all->size);
     for (int64_t i = 0, size = all->size; i < size; i++) {
         row[count] = i;
         count += current_bank[all->person[i]] == bank;
@@ -26,17 +29,22 @@ EXPORT int64_t find_visits_to_bank(
 /* Copies the given rows, and adds `part` of each visitor's disposition to the score. */
 EXPORT void take_sampled_visits(
     const SampledColumns *chosen, const SampledColumns *columns, const int64_t *row, const double *disposition,
-    double part) {
+    int64_t people, double part) {
     const SampledColumns out = *chosen, all = *columns;
+    warm_cache(disposition, people, out.size);
     for (int64_t k = 0; k < out.size; k++) {
         int64_t i = row[k], person = out.person[k] = all.person[i];
         double score = all.score[i] + part * disposition[person];
         score = score < -1.0 ? -1.0 : score;
         out.score[k] = score > 1.0 ? 1.0 : score;
-        out.time[k] = all.time[i];
-        out.low[k] = all.low[i], out.high[k] = all.high[i], out.day[k] = all.day[i];
-        for (int cause = 0; cause < CAUSES; cause++) out.harm[cause * out.size + k] = all.harm[cause * all.size + i];
     }
+    /* A loop for each column is faster than one loop over them all. */
+    for (int64_t k = 0; k < out.size; k++) out.time[k] = all.time[row[k]];
+    for (int64_t k = 0; k < out.size; k++) out.low[k] = all.low[row[k]];
+    for (int64_t k = 0; k < out.size; k++) out.high[k] = all.high[row[k]];
+    for (int64_t k = 0; k < out.size; k++) out.day[k] = all.day[row[k]];
+    for (int cause = 0; cause < CAUSES; cause++)
+        for (int64_t k = 0; k < out.size; k++) out.harm[cause * out.size + k] = all.harm[cause * all.size + row[k]];
 }
 
 /* Adds each item's count to its source's need and touchpoint; see market/customers/sources.py. `codes` and `totals`
@@ -67,7 +75,8 @@ EXPORT void label_exposures(
 /* Counts the first visits by segment, then by whether they were served. */
 EXPORT void count_first_visits(
     int64_t *counts, const int64_t *person, const uint8_t *begins, const uint8_t *served, const int64_t *segment,
-    int64_t size) {
+    int64_t people, int64_t size) {
+    warm_cache(segment, people, size);
     for (int64_t i = 0; i < size; i++) counts[2 * segment[person[i]] + served[i]] += begins[i];
 }
 
@@ -75,11 +84,23 @@ EXPORT void count_first_visits(
 EXPORT void resample_visits(
     int64_t *restrict row, double *restrict score, double *restrict harm, const double *u, const int64_t *person,
     const int64_t *segment, const int64_t *begin, const double *stored_score, const double *stored_harm,
-    int64_t stored, int64_t size) {
+    int64_t stored, int64_t people, int64_t size) {
+    warm_cache(segment, people, size);
     for (int64_t i = 0; i < size; i++) {
         const int64_t *first = begin + segment[person[i]], count = first[1] - first[0];
         row[i] = (int64_t)(count > 0 ? (double)first[0] + u[i] * (double)count : u[i] * (double)stored);
         score[i] = stored_score[row[i]];
         for (int cause = 0; cause < CAUSES; cause++) harm[cause * size + i] = stored_harm[cause * stored + row[i]];
+    }
+}
+
+/* Finds each visit's step of the greatest strength. NaN is weakest, and the last step wins a tie. */
+EXPORT void find_strongest_steps(
+    int64_t *restrict row, double *restrict strongest, const int64_t *visit, const double *strength, int64_t steps) {
+    for (int64_t i = 0; i < steps; i++) {
+        const int64_t own = visit[i];
+        const double value = strength[i] > -INFINITY ? strength[i] : -INFINITY, before = strongest[own];
+        row[own] += (value >= before) * (i - row[own]); /* avoids an unpredictable branch */
+        strongest[own] = value > before ? value : before;
     }
 }

@@ -17,13 +17,13 @@ def take_visits_to_bank(
 ) -> tuple[IntArray, SampledColumns]:
     """Return the rows and columns of the visits by a bank's customers, plus `part` of their dispositions."""
     rows = np.empty(visits.size, dtype=np.int64)
-    size = call("find_visits_to_bank", rows, visits, current_bank, bank)
+    size = call("find_visits_to_bank", rows, visits, current_bank, current_bank.size, bank)
     (person, time), (low, high, day) = np.empty((2, size), np.int64), np.empty((3, size), np.uint32)
     score, harm = np.empty(size), np.empty((len(visits.harm), size))
     chosen = SampledColumns(
         person=person, time=time, score=score, harm=harm, low=low, high=high, day=day, size=size
     )
-    call("take_sampled_visits", chosen, visits, rows, disposition, part)
+    call("take_sampled_visits", chosen, visits, rows, disposition, disposition.size, part)
     return rows[:size], chosen
 
 
@@ -33,7 +33,7 @@ def resample_visits(
     """Return the row, score and harm of a stored visit for each visitor. Segments start at `begin`."""
     out = np.empty(u.size, dtype=np.int64), np.empty(u.size), np.empty((len(harm), u.size))
     stored = score, np.ascontiguousarray(harm), score.size
-    call("resample_visits", *out, u, person, segment, begin, *stored, u.size)
+    call("resample_visits", *out, u, person, segment, begin, *stored, segment.size, u.size)
     return out
 
 
@@ -42,7 +42,7 @@ def count_first_visits(
 ) -> IntArray:
     """Count the visits that begin a case, shape (segments, unserved and served)."""
     counts = np.zeros((segments, 2), dtype=np.int64)
-    call("count_first_visits", counts, person, begins, served, segment, person.size)
+    call("count_first_visits", counts, person, begins, served, segment, segment.size, person.size)
     return counts
 
 
@@ -60,3 +60,10 @@ def label_exposures(
     told = np.zeros(story_sign.size, dtype=np.int64)
     call("label_exposures", bank, sign, told, story, story_bank, story_sign, story.size)
     return told
+
+
+def find_strongest_steps(visit: IntArray, strength: FloatArray, visits: int) -> tuple[IntArray, FloatArray]:
+    """Return the row and the strength of each visit's strongest step, or of the last of several."""
+    out = np.zeros(visits, dtype=np.int64), np.full(visits, -np.inf)
+    call("find_strongest_steps", *out, np.ascontiguousarray(visit), strength, visit.size)
+    return out

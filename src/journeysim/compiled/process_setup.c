@@ -1,7 +1,7 @@
 /* Process-wide settings: allocator tuning and an abort handler.
  *
  * Every batch of days allocates the same large arrays again. By default, glibc would return them to the system each
- * time and then fault in zeroed pages, so it is configured to retain up to 128 MB. */
+ * time and then fault in zeroed pages, so it is configured to retain up to 256 MB. */
 #define _DEFAULT_SOURCE /* for madvise() */
 #include "export.h"
 #include <signal.h>
@@ -15,12 +15,12 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-/* Requests huge pages for the next 90 MB of the heap, as NumPy does for single arrays of 4 MB or more. A market
+/* Requests huge pages for the next 210 MB of the heap, as NumPy does for single arrays of 4 MB or more. A market
  * accesses many smaller arrays at random, and with ordinary pages loses about 5% of its time to address translation.
  * The memory is not touched, and nothing is done if the address space is limited. */
 static void advise_huge_pages(void) {
 #ifdef MADV_HUGEPAGE
-    enum { PARTS = 3, SIZE = 30 << 20 }; /* each below the mmap threshold, so it comes from the heap */
+    enum { PARTS = 7, SIZE = 30 << 20 }; /* each below the mmap threshold, so it comes from the heap */
     struct rlimit limit;
     if (getrlimit(RLIMIT_AS, &limit) || limit.rlim_cur != RLIM_INFINITY) return;
     uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
@@ -33,7 +33,7 @@ static void advise_huge_pages(void) {
 
 __attribute__((constructor)) static void configure_allocator(void) {
     mallopt(M_MMAP_THRESHOLD, 32 << 20);
-    mallopt(M_TRIM_THRESHOLD, 128 << 20);
+    mallopt(M_TRIM_THRESHOLD, 256 << 20);
     advise_huge_pages();
 }
 #endif

@@ -5,6 +5,7 @@
 
 #include "export.h"
 #include "philox.h"
+#include "warm_cache.h"
 
 enum VisitReaction { CONTENT, GRUMBLES, COMPLAINS, GOES_PUBLIC };
 
@@ -46,13 +47,6 @@ static void draw_reactions(int64_t *restrict reaction, const SatisfactionArgs *i
             reaction[bad[k]] = u < in->media ? GOES_PUBLIC : u < in->media + complain ? COMPLAINS : GRUMBLES;
         }
     }
-}
-
-/* Reads `size` 8-byte numbers into the cache, unless the coming `accesses` need only a few of them. Reading
- * sequentially is several times faster than fetching them in the random order of the accesses. */
-static void warm_cache(const void *numbers, int64_t size, int64_t accesses) {
-    if (8 * accesses < size) return;
-    for (int64_t byte = 0; byte < 8 * size; byte += 64) (void)((const volatile char *)numbers)[byte];
 }
 
 /* Moves satisfaction towards each visit's score, and remembered harm towards the visit's harm by cause. After a

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import importlib.metadata
 import json
+import os
 import platform
 import sys
 from collections.abc import Sequence
@@ -33,6 +34,7 @@ from journeysim.scenario.resolved import DataFileCollector
 
 _NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", "baseline", "options"}
 _NOT_SIMULATED = frozenset({"description", "compare_only", "cost_per_year", "cost_once"})
+_PROGRAM_FILES = (".py", ".c", ".h", ".yaml")
 _WRITTEN_OUT = frozenset({"banks", "network", "closed"})
 """The fields of a market whose `repr` is huge or varies between processes. The resolved scenario has them."""
 
@@ -101,7 +103,9 @@ def _describe_influence(task: AnyTask) -> str:
 @cache
 def _digest_program() -> str:
     """Return a hash that changes with the platform and with any file of ours, whatever the version number."""
-    root = Path(__file__).parents[1]
-    paths = sorted(path for pattern in ("*.py", "*.[ch]", "*.yaml") for path in root.rglob(pattern))
+    walked = os.walk(Path(__file__).parents[1])
+    paths = (Path(at, name) for at, _, names in walked for name in names if name.endswith(_PROGRAM_FILES))
     versions = [sys.platform, platform.machine(), importlib.metadata.version("scipy")]
-    return hashlib.sha256(b"".join([repr(versions).encode(), *map(Path.read_bytes, paths)])).hexdigest()
+    return hashlib.sha256(
+        b"".join([repr(versions).encode(), *map(Path.read_bytes, sorted(paths))])
+    ).hexdigest()
