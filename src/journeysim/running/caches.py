@@ -114,3 +114,31 @@ class MemoryCache:
 
 
 MEMORY = MemoryCache()
+
+
+@dataclass
+class Archives:
+    """The stored baselines of a scenario, by replication and number of months, as a worker uses them.
+
+    A worker reads and writes the cache folder itself, because sending an archive costs as much as storing it.
+    """
+
+    key: str  # identifies the baseline
+    in_transit: dict[str, bytes] | None  # entries on their way from or to `MEMORY`; None to use the folder
+    has_served: bool = False  # whether an archive has saved a warm-up
+
+    def name_entry(self, replication: int, months: int) -> str:
+        """Return the key of an archive in either cache."""
+        return f"{self.key}-{replication}-{months}"
+
+    def take(self, replication: int, months: int) -> bytes | None:
+        """Return an archive, or None."""
+        name = self.name_entry(replication, months)
+        return FolderCache().get(name) if self.in_transit is None else self.in_transit.pop(name, None)
+
+    def put(self, replication: int, months: int, archive: bytes) -> None:
+        """Store an archive."""
+        if self.in_transit is None:
+            FolderCache().put(self.name_entry(replication, months), archive, len(archive))
+        else:
+            self.in_transit[self.name_entry(replication, months)] = archive

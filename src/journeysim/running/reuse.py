@@ -11,6 +11,7 @@ import contextlib
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import product, starmap
 from pathlib import Path
 from typing import NamedTuple
 
@@ -20,7 +21,7 @@ from journeysim.branch import Metric
 from journeysim.language import _, join_with_commas, translate_lazy, translate_name, translate_plural
 from journeysim.market import NPV_MONTHS, MarketOption
 from journeysim.market.projection.option_costs import BEFORE_COSTS, reapply_option_costs
-from journeysim.running.caches import MEMORY, FolderCache, MemoryCache, get_limit_bytes
+from journeysim.running.caches import MEMORY, Archives, get_limit_bytes
 from journeysim.running.earlier_results import UNUSABLE, iter_earlier_results
 from journeysim.running.option_keys import compute_run_keys
 from journeysim.running.processes import is_on_cluster
@@ -87,7 +88,6 @@ class EarlierRuns:
         self._options = (
             [[*self.keys.options]] if self._market else [[name] for name in self.keys.options]
         )  # by task
-        self._cache: FolderCache | MemoryCache = MEMORY if reuse.runs_folder is None else FolderCache()
         runs = [*iter_earlier_results(reuse.runs_folder)]
         self._sources = {
             name: [run for run in runs if run.covers(self.keys, name)] for name in self.keys.options
@@ -95,7 +95,7 @@ class EarlierRuns:
         self._baseline_key = compute_run_id(
             {"baseline": [self.keys.options[self._baseline], self.keys.day_sets]}, {}
         )
-        self._pending: dict[Chunk, tuple[dict[str, _Rows], set[tuple[int, int]]]] = {}
+        self._pending: dict[Chunk, dict[str, _Rows]] = {}  # the reused part of each running chunk
 
     def iter_whole_chunks(self, missing: Sequence[Sequence[range]]) -> Iterator[ChunkResult]:
         """Yield the results of those missing replications of each task for which nothing is simulated."""
@@ -120,24 +120,24 @@ class EarlierRuns:
         size = market.people * (market.months + 8) * (8 * len(market.banks) + 4)  # roughly
         # Only as many replications are stored as fit, so that the last ones do not push out the first.
         fits = size <= _MAX_ARCHIVE_BYTES and size * chunk.replications.stop <= get_limit_bytes()
-        work = EarlierWork(frozenset(rows), {} if fits and not is_on_cluster() else None)
-        if work.archives is not None and self._baseline in rows:
-            for place in ((each, n) for each in chunk.replications for n in {market.months, NPV_MONTHS}):
-                if archive := self._cache.get(self._name_archive(place)):
-                    work.archives[place] = archive
-        self._pending[chunk] = rows, {*(work.archives or ())}
-        return work
+        self._pending[chunk] = rows
+        if not fits or is_on_cluster():
+            return EarlierWork(frozenset(rows))
+        archives = Archives(self._baseline_key, {} if self._reuse.runs_folder is None else None)
+        if archives.in_transit is not None and self._baseline in rows:
+            places = product(chunk.replications, {market.months, NPV_MONTHS})
+            names = starmap(archives.name_entry, places)
+            archives.in_transit = {name: found for name in names if (found := MEMORY.get(name))}
+        return EarlierWork(frozenset(rows), archives)
 
     def complete(self, result: ChunkResult) -> ChunkResult:
-        """Store a worker's new baselines, and return its result together with the options that it skipped."""
-        rows, given = self._pending.pop(result.chunk, ({}, set()))
-        for place, archive in result.archives.items():
-            self._cache.put(self._name_archive(place), archive, len(archive))
-        self._reuse.has_baseline |= bool(given) and given.isdisjoint(result.archives)
+        """Keep a worker's new baselines, and return its result together with the options that it skipped."""
+        if result.archives is not None:
+            self._reuse.has_baseline |= result.archives.has_served
+            for name, archive in (result.archives.in_transit or {}).items():
+                MEMORY.put(name, archive, len(archive))
+        rows = self._pending.pop(result.chunk, None)
         return self._merge(result, rows) if rows else result
-
-    def _name_archive(self, place: tuple[int, int]) -> str:
-        return "-".join((self._baseline_key, *map(str, place)))
 
     def _read_options(self, chunk: Chunk) -> dict[str, _Rows]:
         """Return the rows of those options that some earlier run has for the whole of a chunk."""
@@ -172,7 +172,7 @@ class EarlierRuns:
             for frames in zip(*parts, strict=True)
         )
         assert metrics is not None
-        return replace(result, columns=metrics.to_dict(), steps=steps, archives={})
+        return replace(result, columns=metrics.to_dict(), steps=steps)
 
 
 def _apply_costs(metrics: pl.DataFrame, option: MarketOption) -> pl.DataFrame:
