@@ -18,6 +18,7 @@ from html import escape
 from pathlib import Path
 
 import matplotlib as mpl
+import numpy as np
 import yaml
 from matplotlib.figure import Figure
 from PIL import Image
@@ -33,7 +34,6 @@ from journeysim.language import use_language
 from journeysim.report import quiet_style, wait_by_time, write_report
 from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
-from journeysim.search import golden, golden_answer
 
 ROOT = Path(__file__).resolve().parent.parent
 PICTURES = ROOT / "docs" / "pictures"
@@ -142,20 +142,23 @@ def draw_explore() -> None:
 
 def save_screenshot(screenshot: bytes, path: Path) -> None:
     """Save a screenshot with a reduced colour palette, to keep the file small."""
-    picture = Image.open(io.BytesIO(screenshot)).convert("P", palette=Image.Palette.ADAPTIVE, colors=96)
-    picture.save(path, optimize=True)
+    picture = Image.open(io.BytesIO(screenshot)).convert("RGB")
+    # The commonest colours keep pale tints apart, and the rest of the palette keeps small bright marks.
+    common = sorted(picture.getcolors(picture.width * picture.height) or (), reverse=True)[:32]
+    spread = picture.quantize(32, Image.Quantize.MAXCOVERAGE).getpalette() or []
+    colours = np.array([*(colour for _count, colour in common), *np.reshape(spread, (-1, 3))])
+    pixels, places = np.unique(np.reshape(picture, (-1, 3)), axis=0, return_inverse=True)
+    nearest = ((pixels[:, np.newaxis] - colours) ** 2).sum(axis=2).argmin(axis=1)
+    reduced = Image.fromarray(nearest[places].reshape(picture.height, picture.width).astype(np.uint8))
+    reduced.putpalette(colours.ravel().tolist())
+    reduced.save(path, optimize=True)
 
 
 def draw_city_branch() -> None:
-    """Draw the city branch's journey diagram with results and the golden point of a 6-month market."""
+    """Draw the city branch's blueprint with results."""
     journey = load_journey(ROOT / "journeys" / "city-branch.yaml")
     result = run(journey, replications=30, steps=False)
-    scenario = load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=("market.months=6",))
-    search = golden(scenario, replications=4, fresh=6)
-    point = search.point
-    improved = () if point is None else point.notch.touches
-    content = build_drawing_content(journey, result, golden=improved, notes=[golden_answer(search)])
-    save_drawing(content, PICTURES / "city-branch.svg")
+    save_drawing(build_drawing_content(journey, result), PICTURES / "city-branch.svg")
 
 
 def draw_sketches() -> None:
@@ -182,9 +185,7 @@ def save_persona_map(figure: Figure, path: Path) -> None:
     image = io.BytesIO()
     with quiet_style(), mpl.rc_context({"text.hinting": "none"}):
         figure.savefig(image, format="png", dpi=120)
-    Image.open(image).convert("RGB").quantize(64, Image.Quantize.MAXCOVERAGE, kmeans=2).save(
-        path, optimize=True
-    )
+    save_screenshot(image.getvalue(), path)
 
 
 def draw_lessons() -> None:
