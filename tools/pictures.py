@@ -147,7 +147,7 @@ def save_screenshot(screenshot: bytes, path: Path) -> None:
     common = sorted(picture.getcolors(picture.width * picture.height) or (), reverse=True)[:32]
     spread = picture.quantize(32, Image.Quantize.MAXCOVERAGE).getpalette() or []
     colours = np.array([*(colour for _count, colour in common), *np.reshape(spread, (-1, 3))])
-    pixels, places = np.unique(np.reshape(picture, (-1, 3)), axis=0, return_inverse=True)
+    pixels, places = np.unique(np.asarray(picture).reshape(-1, 3), axis=0, return_inverse=True)
     nearest = ((pixels[:, np.newaxis] - colours) ** 2).sum(axis=2).argmin(axis=1)
     reduced = Image.fromarray(nearest[places].reshape(picture.height, picture.width).astype(np.uint8))
     reduced.putpalette(colours.ravel().tolist())
