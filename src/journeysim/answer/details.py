@@ -45,7 +45,6 @@ from journeysim.answer.recommendation import (
 from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.answer.scorecard import Scorecard
 from journeysim.answer.tables import (
-    DataTable,
     adapt_to_cost_period,
     explain_differences,
     explain_rising,
@@ -56,6 +55,7 @@ from journeysim.answer.workloads import Levels
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.language import _, capitalise, translate_name
 from journeysim.statistics import finite_or_none
+from journeysim.text_tables import DataTable
 
 _CASE_COLUMNS = build_columns(SUCCESS_RATE, SUCCESSES, DAYS_TO_SUCCESS, CLOSED_IN_TIME, BACKLOG, ENQUIRIES)
 _MARKET_CHAIN = (

@@ -31,9 +31,9 @@ from journeysim.answer.remarks import (
     describe_variance_reduction,
     list_permanent_options,
 )
-from journeysim.answer.tables import DataTable
 from journeysim.errors import InputError, find_closest_name
 from journeysim.language import lazy_format
+from journeysim.text_tables import DataTable
 
 TextBuilder = Callable[[ComparedRun], list[DataTable]]
 

@@ -99,9 +99,9 @@ def _build_entry(file: Path, outcome: _ValidFile | InputError, *, calendar: bool
 def _print_outcome(
     file: Path, valid: _ValidFile | InputError, lang: Language | None, *, calendar: bool
 ) -> None:
-    from journeysim.cli.text_tables import wrap_text
     from journeysim.journey import describe_defaults, format_calendar, list_defaults
     from journeysim.journey.data_files import describe_unused_data
+    from journeysim.text_tables import wrap_text
 
     if isinstance(valid, InputError):
         print_stderr(format_error(valid, guess_language([file], lang)))

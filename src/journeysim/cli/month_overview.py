@@ -13,7 +13,6 @@ from journeysim.calibration import (
     CauseKind,
     ExportGap,
     FlaggedBranch,
-    SummaryTable,
     VisitTotals,
     find_export_gaps,
 )
@@ -27,6 +26,7 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
 )
+from journeysim.text_tables import DataTable
 from journeysim.units import format_duration
 
 _MAX_BRANCHES_DETAILED = 3
@@ -316,7 +316,7 @@ _COLUMN_FORMATTERS: Mapping[str, Callable[[VisitTotals], str]] = {
 """The formatter of each column, by heading, most important first. Missing data give an empty cell."""
 
 
-def build_figures_table(month: BankMonth) -> SummaryTable | None:
+def build_figures_table(month: BankMonth) -> DataTable | None:
     """Build the table of each branch's monthly figures, or return None if there were no customers.
 
     The branches that got worse come first, in the order of the headline, and those that improved come last.
@@ -350,7 +350,7 @@ def build_figures_table(month: BankMonth) -> SummaryTable | None:
         previous_month = format_month_name(month.previous_month.first)
         title = _("{month} (in brackets: {before})").format(month=title, before=previous_month)
     rows = tuple(zip(both, *known.values(), strict=True))
-    return SummaryTable(title, ("", *known), rows, tuple(trends.get(name, "") for name in both))
+    return DataTable(title, ("", *known), rows, trends=tuple(trends.get(name, "") for name in both))
 
 
 def _compute_service_level_change(branch: BranchMonth) -> float:

@@ -27,7 +27,6 @@ from journeysim.cli.month_overview import (
     find_unexplained_gaps,
     format_headline,
 )
-from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
 from journeysim.language import (
     _,
@@ -39,6 +38,7 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
 )
+from journeysim.text_tables import DataTable, format_labelled, wrap_text
 from journeysim.units import format_duration
 
 _MAX_SECTION_LINES = 12
@@ -61,7 +61,7 @@ def format_month(month: MonthSummary) -> str:
             marks = {"worse": _("got worse"), "better": _("improved"), "": ""}
             head = (*head, "")
             rows = tuple((*row, marks[trend]) for row, trend in zip(rows, figures.trends, strict=False))
-        lines += ["", *TextTable(figures.title, head, rows).format_lines()]
+        lines += ["", *DataTable(figures.caption, head, rows).format_lines()]
         if more := len(figures.rows) - len(rows):
             lines.append(
                 _("and {n} more: {command}").format(n=more, command=format_command("report", month.bank))

@@ -9,7 +9,7 @@ from itertools import groupby
 
 from rich.cells import cell_len
 
-from journeysim.answer import DataTable, Run, add_full_stop, describe_sampling
+from journeysim.answer import Run, add_full_stop, describe_sampling
 from journeysim.answer.details import build_changes_tables, build_comparison_table
 from journeysim.answer.named_tables import (
     RECORD_TABLES,
@@ -21,10 +21,10 @@ from journeysim.answer.named_tables import (
     refuse_table,
 )
 from journeysim.answer.tables import drop_repeated_notes
-from journeysim.cli.printed_answer import format_split_table
-from journeysim.cli.text_tables import DEFAULT_WIDTH, format_small_sample_warning, wrap_text
+from journeysim.cli.printed_answer import format_small_sample_warning, format_split_table
 from journeysim.errors import InputError
 from journeysim.language import _, translate_name
+from journeysim.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 _ALL = "all"
 _MAX_LINES = 79

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from journeysim.answer import amount, format_currency, format_signed
 from journeysim.cli.month_text import describe_limitations, describe_trust_levels
 from journeysim.cli.printed_answer import compute_label_indent
-from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _, gettext_noop, join_messages, join_with_and, lazy_format, translate_lazy
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
+from journeysim.text_tables import DataTable, format_labelled, wrap_text
 from journeysim.units import format_duration
 
 
@@ -31,7 +31,7 @@ def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
         [branch.branch, f"{100 * branch.today:.0f}", *map(_format_gain, branch.gains.values())]
         for branch in ranking.branches
     ]
-    return _format_page(ranking, changed, answer, TextTable(title, head, rows))
+    return _format_page(ranking, changed, answer, DataTable(title, head, rows))
 
 
 def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
@@ -107,7 +107,7 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     rows = [
         [_format_offer(offer), amount(offer.cost), _format_gain(offer.gain)] for offer in allocation.bought
     ]
-    return _format_page(ranking, changed, sentences, TextTable("", head, rows))
+    return _format_page(ranking, changed, sentences, DataTable("", head, rows))
 
 
 def _describe_unspent_budget(allocation: Spread, money: str) -> str:
@@ -128,7 +128,7 @@ def _format_offer(offer: Offer) -> str:
 
 
 def _format_page(
-    ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: TextTable | None
+    ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: DataTable | None
 ) -> str:
     """Lay out a recommendation that covers several branches, with its table and caveats."""
     trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]

@@ -24,7 +24,6 @@ from journeysim.calibration import (
 )
 from journeysim.cli.guard import format_command
 from journeysim.cli.month_text import describe_edit_conflicts, format_dated_change
-from journeysim.cli.text_tables import TextTable, truncate, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
 from journeysim.language import (
     _,
@@ -38,6 +37,7 @@ from journeysim.language import (
 )
 from journeysim.statistics import Estimate
 from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
+from journeysim.text_tables import DataTable, truncate, wrap_text
 from journeysim.units import FloatArray
 
 _STAFF_EFFECT_THRESHOLD = 0.1
@@ -278,7 +278,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
         for shares in ratings.shares
     ]
     head = ["", _("ratings given"), _("satisfied"), _("in the simulation")]
-    return ["", *wrap_text(translate_lazy(counts), "  "), *TextTable("", head, rows).format_lines()]
+    return ["", *wrap_text(translate_lazy(counts), "  "), *DataTable("", head, rows).format_lines()]
 
 
 def _label_rating_group(shares: SatisfiedShare) -> str:
@@ -421,8 +421,8 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
     return _format_page(
         verdict,
         limitations,
-        TextTable(days, head, measures).format_lines(),
-        TextTable(activity_title, head, activities).format_lines(),
+        DataTable(days, head, measures).format_lines(),
+        DataTable(activity_title, head, activities).format_lines(),
     )
 
 
@@ -462,7 +462,7 @@ def _format_accuracy(verdict: Verdict) -> list[str]:
     title = _("{} days, {} to {}, {:,.0f} customers").format(
         len(test.dates), test.dates[0], test.dates[-1], test.came.sum()
     )
-    table = TextTable(title, (*head, _("error of\nErlang A"), _("error using\nlast month")), rows)
+    table = DataTable(title, (*head, _("error of\nErlang A"), _("error using\nlast month")), rows)
     level = lazy_format(
         "With the service times recorded on these days ({:+.0%}): {}.",
         test.service_level - 1,
@@ -539,7 +539,7 @@ def _format_wait_table(
             cells += [formatter(float(by_row(simulated.sum(axis=1), measure)[at]))]
         lines.append(cells)
     heads = [part for heading, *_rest in measures for part in (heading, _("simulated"))]
-    return TextTable(title, (row_heading, _("customers"), *heads), lines).format_lines()
+    return DataTable(title, (row_heading, _("customers"), *heads), lines).format_lines()
 
 
 def _describe_worst_hours(verdict: Verdict) -> list[str]:

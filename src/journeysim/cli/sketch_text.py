@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from journeysim.cli.text_tables import format_labelled, truncate
 from journeysim.journey.sketches.plan import Plan, format_duration, is_unknown
 from journeysim.language import _, join_with_commas, translate_lazy, translate_plural
 from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
+from journeysim.text_tables import format_labelled, truncate
 
 _EXCERPT_WIDTH = 60
 

@@ -11,7 +11,6 @@ from journeysim.answer import Terms, list_map_warnings, phrase_findings
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
 from journeysim.cli.guard import format_report_hint
 from journeysim.cli.search_texts import format_horizon
-from journeysim.cli.text_tables import TextTable, format_labelled
 from journeysim.journey import (
     format_day_key,
     format_span,
@@ -22,6 +21,7 @@ from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, Staffing, for_a_year
 from journeysim.search.staffing import find_file_groups, suggest_headcounts
 from journeysim.search.staffing.findings import find_roster_answer, find_solver_gap
+from journeysim.text_tables import DataTable, format_labelled
 from journeysim.units import format_duration
 
 ROSTER_PAGE = "week.html"
@@ -47,7 +47,7 @@ def format_staffing(
     head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
     parts = [
         format_labelled(_("Recommendation"), [format_staffing_answer(staffing, scenario)]),
-        TextTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
+        DataTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
         *(_format_week_tables(staffing) if staffing.plan.works else _format_shift_lists(staffing)),
     ]
     rest = []
@@ -184,7 +184,7 @@ def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
             rows.append([name, *(format_span((s.start, s.end)) if s else "" for s in today)])
             breaks = [format_span((s.break_start, s.break_end)) if s and s.has_break else "" for s in today]
             rows += [[_("  break"), *breaks]] if any(breaks) else []
-        yield TextTable(group, head, rows).format_lines()
+        yield DataTable(group, head, rows).format_lines()
 
 
 def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:

@@ -14,8 +14,8 @@ from journeysim.cli.printed_answer import (
     format_title,
 )
 from journeysim.cli.printed_tables import TableRequest
-from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _
+from journeysim.text_tables import DataTable, format_labelled, wrap_text
 
 
 def format_comparison(comparison: VariantComparison, width: int, request: TableRequest) -> str:
@@ -36,7 +36,7 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
         format_title(comparison.name, comparison.description, width),
         format_labelled(answer, [comparison.write_answer()], indent, width),
         [
-            *TextTable("", table.head, table.rows).format_lines(width),
+            *DataTable("", table.head, table.rows).format_lines(width),
             *(line for note in table.notes for line in wrap_text(note, "", width)),
         ],
         [

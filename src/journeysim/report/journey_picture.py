@@ -8,13 +8,14 @@ from dataclasses import dataclass
 
 from matplotlib.figure import Figure
 
-from journeysim.answer import DataTable, Run, recommend_option
+from journeysim.answer import Run, recommend_option
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, translate_name
 from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
+from journeysim.text_tables import DataTable
 
 
 @dataclass(frozen=True)

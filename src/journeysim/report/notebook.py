@@ -19,7 +19,6 @@ from typing import Any
 from matplotlib.figure import Figure
 
 from journeysim.answer import (
-    DataTable,
     Run,
     VariantComparison,
     add_full_stop,
@@ -36,6 +35,7 @@ from journeysim.journey import Distribution, Journey, RosterFile, format_span, i
 from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
+from journeysim.text_tables import DataTable
 from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 
 _MAX_ROWS = 30

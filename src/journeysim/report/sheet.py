@@ -39,6 +39,7 @@ from journeysim.language import lazy_format, translate_name
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.run_inputs import select_table
 from journeysim.tables import to_polars
+from journeysim.text_tables import measure_display_width
 from journeysim.units import FloatArray
 
 # Palette from Okabe & Ito (2008), Color universal design. Each colour has its own dash pattern and marker for
@@ -520,14 +521,6 @@ _BREAK_AFTER_CHARACTERS = "/=_-"
 """Characters after which a line can break within a word."""
 _INVISIBLE_CATEGORIES = ("Cc", "Cf", "Co", "Cs")
 """Unicode categories that have no glyph: control, format, private use and surrogate."""
-
-
-def measure_display_width(text: str) -> int:
-    """Return the width of text in columns, counting East Asian wide characters as 2."""
-    return sum(
-        0 if unicodedata.combining(letter) else 2 if unicodedata.east_asian_width(letter) in "WF" else 1
-        for letter in text
-    )
 
 
 def wrap_lines(

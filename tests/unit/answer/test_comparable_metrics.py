@@ -19,11 +19,12 @@ from journeysim.answer.recommendation import (
     describe_main_effects,
     recommend_option,
 )
-from journeysim.answer.tables import DataTable, build_differences_table, build_options_table
+from journeysim.answer.tables import build_differences_table, build_options_table
 from journeysim.language import use_language
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
+from journeysim.text_tables import DataTable
 
 SERVED = "served_fraction"
 

@@ -27,7 +27,8 @@ from tests.support.pages.figure_tables import (
 
 from journeysim import Run, report, run
 from journeysim.report import sheet
-from journeysim.report.sheet import measure_display_width, wrap_label
+from journeysim.report.sheet import wrap_label
+from journeysim.text_tables import measure_display_width
 
 Names = Sequence[str]
 Draw = Callable[[Names, float | None, Run], Figure]

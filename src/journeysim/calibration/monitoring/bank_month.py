@@ -64,6 +64,7 @@ from journeysim.language import LANGUAGES, Language, get_language, gettext_noop,
 from journeysim.running import open_pool
 from journeysim.scenario import to_yaml
 from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
+from journeysim.text_tables import DataTable
 
 T = TypeVar("T")
 _VALIDATION_REPLICATIONS = 5
@@ -544,17 +545,6 @@ class SummarySection:
 
 
 @dataclass(frozen=True)
-class SummaryTable:
-    """The monthly summary's table of figures by branch, as formatted text."""
-
-    title: str
-    head: tuple[str, ...]
-    rows: tuple[tuple[str, ...], ...]
-    # for each row, "worse", "better" or "" if there is no clear change; missing in earlier versions
-    trends: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True)
 class MonthSummary:
     """The text of a monthly summary in one language."""
 
@@ -565,7 +555,7 @@ class MonthSummary:
     # Why the branches got worse and whom to call. Summaries saved by earlier versions lack this field and the
     # next.
     reasons: tuple[str, ...] = ()
-    figures: SummaryTable | None = None
+    figures: DataTable | None = None
 
 
 def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummary]) -> None:
@@ -612,8 +602,11 @@ def load_month_summary(bank: Path) -> MonthSummary:
         No summary has been saved, or the file cannot be read.
     """
     try:
-        return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[get_language()])
-    except (KeyError, ValidationError):
+        saved = _read_month_file(bank)[get_language()]
+        if figures := saved.get("figures"):
+            figures.setdefault("caption", figures.get("title"))  # its name before version 0.8
+        return TypeAdapter(MonthSummary).validate_python(saved)
+    except (AttributeError, KeyError, ValidationError):
         problem = "there is no month to report on yet"
         raise InputError.at(str(bank), problem, "", "run journeysim review on this folder first") from None
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from rich.cells import cell_len
 
-from journeysim.cli.text_tables import DEFAULT_WIDTH, TextTable, wrap_text
+from journeysim.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 
 def test_wide_names_line_up():
-    lines = TextTable(
+    lines = DataTable(
         "Title", ["option", "wait\nmin"], [["今天", "6.1 ±0.3"], ["Today", "12.1"]]
     ).format_lines()
     assert lines == [
@@ -24,7 +24,7 @@ def test_wide_names_line_up():
 
 def test_long_name_gets_its_own_line():
     rows = [["柜台" * 60, "1"], ["short", "2"]]
-    lines = TextTable("", ["option", "x" * 80], rows).format_lines()
+    lines = DataTable("", ["option", "x" * 80], rows).format_lines()
     assert max(cell_len(line) for line in lines) <= DEFAULT_WIDTH
     assert lines[2].startswith("柜台")
     assert lines[2].endswith("…")

@@ -1,7 +1,8 @@
-"""Plain-text tables, line wrapping and labels that align correctly with wide (Chinese) characters."""
+"""Tables of formatted text, and plain-text layout that aligns correctly with wide (Chinese) characters."""
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -21,18 +22,38 @@ LABEL_WIDTH = 16
 
 
 @dataclass(frozen=True)
-class TextTable:
-    """A plain-text table with left-aligned names in the first column and right-aligned numbers.
+class DataTable:
+    """A table of formatted text whose first column holds the row names."""
 
-    The names are shown by their display labels.
-    """
+    caption: str  # text above the table
+    head: Sequence[str]  # column headings; can contain line breaks
+    rows: Sequence[Sequence[str]]  # cells of each row, one for each heading
+    notes: tuple[str, ...] = ()  # sentences below the table
+    words: bool = False  # whether cells hold words rather than numbers
+    groups: tuple[tuple[str, str], ...] = ()  # each row's part and option, if its name consists of both
+    trends: tuple[str, ...] = ()  # for each row, "worse", "better" or "" if there is no clear change
 
-    title: str  # printed above the table
-    head: Sequence[str]  # column headings, which can contain line breaks
-    rows: Sequence[Sequence[str]]  # each row has as many cells as ``head``
+    def split(self, max_columns: int) -> list[DataTable]:
+        """Divide the numeric columns evenly among tables that each repeat the row names."""
+        columns = len(self.head) - 1
+        if self.words or columns <= max_columns:
+            return [self]
+        size = math.ceil(columns / math.ceil(columns / max_columns))
+        return [
+            DataTable(
+                self.caption if start == 1 else _("{table} (continued)").format(table=self.caption),
+                (self.head[0], *self.head[start : start + size]),
+                tuple((row[0], *row[start : start + size]) for row in self.rows),
+                self.notes if start + size > columns else (),
+            )
+            for start in range(1, columns + 1, size)
+        ]
 
     def format_lines(self, width: int = DEFAULT_WIDTH) -> list[str]:
-        """Return the table as lines of at most ``width`` columns, giving long names their own line."""
+        """Return the table as lines of at most ``width`` columns, giving long names their own line.
+
+        Names are shown by their display labels and aligned left, and the other cells are aligned right.
+        """
         heads = [heading.split("\n") for heading in self.head]
         height = max(len(parts) for parts in heads)
         head_rows = [
@@ -46,7 +67,7 @@ class TextTable:
         name_widths = [cell_len(row[0]) for row in all_rows if any(row[1:]) or len(row) == 1]
         widths[0] = max((name_width for name_width in name_widths if name_width <= free_width), default=0)
         rule = "-" * min(width, sum(widths) + COLUMN_GAP * (len(widths) - 1))
-        lines = [translate_name(self.title)] if self.title else []
+        lines = [translate_name(self.caption)] if self.caption else []
         lines += [_format_row(row, widths) for row in head_rows]
         lines.append(rule)
         for row in rows:
@@ -131,12 +152,6 @@ def _format_row(cells: Sequence[str], widths: Sequence[int]) -> str:
     return (" " * COLUMN_GAP).join(parts).rstrip()
 
 
-def format_small_sample_warning(replications: int, recorded_days: int = 0) -> list[str]:
-    """Return a line-wrapped warning if there are too few replications for reliable results.
-
-    The text comes from `warn_few_replications`.
-    """
-    from journeysim.answer import warn_few_replications  # slow import, and --help uses this module
-
-    warning = warn_few_replications(replications, recorded_days)
-    return wrap_text(f"{warning}{_('.')}", "") if warning else []
+def measure_display_width(text: str) -> int:
+    """Return the width of text in columns, counting East Asian wide characters as 2."""
+    return cell_len(text)
