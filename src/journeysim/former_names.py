@@ -57,7 +57,7 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "known_scores": "answer:get_touchpoint_scores",
         "largest_amount": "answer:find_largest_amount",
         "lasting": "answer:list_permanent_options",
-        "listed": "answer:join_names",
+        "listed": "language:join_names",
         "main_effects": "answer:describe_main_effects",
         "measured_lines": "answer:describe_measured_gaps",
         "metric_weighed": "answer:get_comparable_metric",

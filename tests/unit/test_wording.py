@@ -17,7 +17,7 @@ from journeysim.language import (
     _,
     capitalise,
     get_language,
-    join_with_and,
+    join_names,
     translate_lazy,
     translate_name,
     translate_plural,
@@ -126,7 +126,7 @@ def test_names_are_labelled_except_where_users_type_them():
             "Lounge: Late shift. Try --option Plan B, `vip_window`, vip_window=2 or staff.vip_window.count, "
             "not Plan B2."
         )
-        assert translate_lazy(join_with_and(["Plan B", "x", "vip_window"])) == "Late shift, x and Lounge"
+        assert translate_lazy(join_names(["Plan B", "x", "vip_window"])) == "Late shift, x and Lounge"
 
 
 @pytest.mark.parametrize("template", ["{} {:>6.1f} {{x}}", "{1:{width}} {0!r}", "{point.real}, {items[0]}"])

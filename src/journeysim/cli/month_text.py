@@ -31,8 +31,8 @@ from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust,
 from journeysim.language import (
     _,
     gettext_noop,
+    join_names,
     join_sentences,
-    join_with_and,
     join_with_commas,
     lazy_format,
     translate_lazy,
@@ -134,7 +134,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
         if len(forecasts) > 1:
             sentences.append(
                 _("Forecast for each change alone: {} percentage points.").format(
-                    translate_lazy(join_with_and(forecasts))
+                    translate_lazy(join_names(forecasts))
                 )
             )
     return _("{what}: {texts}").format(
@@ -145,7 +145,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
 def _format_outcome_title(outcome: ImplementedChange) -> str:
     """Return a title that names a branch and the what-if options that it put into practice."""
     return _("{options}, {branch}").format(
-        options=translate_lazy(join_with_and(outcome.options)), branch=outcome.branch
+        options=translate_lazy(join_names(outcome.options)), branch=outcome.branch
     )
 
 
@@ -218,7 +218,7 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
         days.setdefault(busy if by > 0 else quiet, []).append(
             f"{format_date_range(day, day)} ({format_signed(100 * by)}%)"
         )
-    yield from (translate_lazy(lazy_format(text, join_with_and(listed))) for text, listed in days.items())
+    yield from (translate_lazy(lazy_format(text, join_names(listed))) for text, listed in days.items())
     if month.bank_wide_change:
         yield translate_lazy(lazy_format("all branches: {}", format_dated_change(month.bank_wide_change)))
     for branch in month.branches:
@@ -344,7 +344,7 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
         if fits[name] is False:
             yield translate_lazy(lazy_format("{}: {}", name, backtest.sentence))
     if too_few := [name for name in tested if fits[name] is None]:
-        yield translate_lazy(lazy_format("{}: too few new days to judge the map", join_with_and(too_few)))
+        yield translate_lazy(lazy_format("{}: too few new days to judge the map", join_names(too_few)))
     yield from describe_trust_levels({branch.name: branch.trust for branch in branches})
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
@@ -353,7 +353,7 @@ def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Ite
     """Yield a line for each real pattern that the simulation misses, naming the branches affected."""
     for kind, text in LIMITATION_TEXTS.items():
         if names := [name for name, kinds in limitations.items() if kind in kinds]:
-            yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))
+            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))
 
 
 def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
@@ -379,4 +379,4 @@ def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
     for kind, text in TRUST_TEXTS.items():
         names = [name for name, level in trust.items() if level == kind]
         if names and kind != "what-ifs":
-            yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))
+            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from journeysim.answer import amount, format_currency, format_signed
 from journeysim.cli.month_text import describe_limitations, describe_trust_levels
 from journeysim.cli.printed_answer import compute_label_indent
-from journeysim.language import _, gettext_noop, join_messages, join_with_and, lazy_format, translate_lazy
+from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
 from journeysim.text_tables import DataTable, format_labelled, wrap_text
@@ -45,7 +45,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
         option=ranking.option, branch=best.branch, n=f"{best_gain.mean:.0f}", target=target
     )
     if ranking.as_good:
-        branches = translate_lazy(join_with_and(ranking.as_good))
+        branches = translate_lazy(join_names(ranking.as_good))
         yield _("It may help just as much in {branches}.").format(branches=branches)
 
 
@@ -89,7 +89,7 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
         "{target}."
     ).format(
         sum=f"{amount(allocation.cost)} {money}".rstrip(),
-        branches=translate_lazy(join_with_and([offer.branch for offer in allocation.bought])),
+        branches=translate_lazy(join_names([offer.branch for offer in allocation.bought])),
         n=f"{allocation.gain.mean:.0f}",
         low=f"{allocation.gain.low:.0f}",
         high=f"{allocation.gain.high:.0f}",
@@ -98,7 +98,7 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     sentences = [answer]
     if allocation.as_good:
         as_good = _("The last part of the budget may achieve just as much in {branches}.")
-        sentences.append(as_good.format(branches=translate_lazy(join_with_and(allocation.as_good))))
+        sentences.append(as_good.format(branches=translate_lazy(join_names(allocation.as_good))))
     head = [
         _("In order of priority"),
         _("annual\ncost") + (f"\n{money}" if money else ""),

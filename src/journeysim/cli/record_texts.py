@@ -30,7 +30,7 @@ from journeysim.language import (
     contains_message,
     gettext_noop,
     join_messages,
-    join_with_and,
+    join_names,
     join_with_commas,
     lazy_format,
     translate_lazy,
@@ -184,7 +184,7 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
     else:
         yield lazy_format("{} in {} queues", arrivals, lines) if lines else arrivals
     for kind in fit.days.others:
-        days = join_with_and([describe_day_term(term) for term in kind.terms])
+        days = join_names([describe_day_term(term) for term in kind.terms])
         yield lazy_format("on {}, there are {:.1f} times as many customers", days, kind.factor.value)
     if fit.outcomes:
         counts = join_with_commas(
@@ -266,7 +266,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
         "Ratings: {:,} of {:,} served customers gave a rating; {} counted as satisfied.",
         ratings.rated,
         ratings.served,
-        join_with_and(ratings.satisfied),
+        join_names(ratings.satisfied),
     )
     rows = [
         [
@@ -353,7 +353,7 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
     if untimed := [name for name, place in fit.places.items() if not place.has_service_times]:
         yield lazy_format(
             "service at {} takes as long as elsewhere, because the records have no service times there",
-            join_with_and(untimed),
+            join_names(untimed),
         )
     if any(place.route.cut_short for place in fit.places.values()):
         yield lazy_format("cases end when the records end, which cuts many of them short; export more months")
@@ -470,7 +470,7 @@ def _format_accuracy(verdict: Verdict) -> list[str]:
     )
     lines = [*table.format_lines(), *wrap_text(translate_lazy(level), "")]
     if test.usual is not None:
-        changes = join_with_and(test.usual.told or [lazy_format("nothing that affects waits")])
+        changes = join_names(test.usual.told or [lazy_format("nothing that affects waits")])
         lines += wrap_text(
             translate_lazy(lazy_format("Differences from the map's typical day: {}.", changes)), ""
         )
@@ -554,7 +554,7 @@ def _describe_worst_hours(verdict: Verdict) -> list[str]:
         if len(verdict.worst_hours) == 1
         else gettext_noop("The hours {} account for {:.0%} of the error in waits.")
     )
-    return [translate_lazy(lazy_format(sentence, join_with_and(verdict.hours_text), verdict.worst_share))]
+    return [translate_lazy(lazy_format(sentence, join_names(verdict.hours_text), verdict.worst_share))]
 
 
 def _choose_wait_format(verdict: Verdict) -> tuple[str, Callable[[float], str]]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from rich.cells import cell_len
 
@@ -16,7 +16,14 @@ from journeysim.journey import (
     format_span,
     list_queue_rules,
 )
-from journeysim.language import _, join_sentences, join_with_commas, translate_lazy, translate_name
+from journeysim.language import (
+    _,
+    join_names,
+    join_sentences,
+    join_with_commas,
+    translate_lazy,
+    translate_name,
+)
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, Staffing, for_a_year
 from journeysim.search.staffing import find_file_groups, suggest_headcounts
@@ -113,7 +120,7 @@ def _describe_basis(staffing: Staffing) -> Iterator[str]:
         )
     if helpers := staffing.helper_groups:
         yield _("{groups} keep their current shifts, because they only help when queues are long").format(
-            groups=_join_with_and(helpers)
+            groups=translate_lazy(join_names(helpers))
         )
     if staffing.replications < DEFAULT_REPLICATIONS:
         yield _(
@@ -128,16 +135,12 @@ def _describe_basis(staffing: Staffing) -> Iterator[str]:
         )
     if without := _find_groups_without_break(staffing):
         yield _("{groups} have no break in the map, but do have one in the proposed shifts").format(
-            groups=_join_with_and(without)
+            groups=translate_lazy(join_names(without))
         )
     if booked := scenario.baseline_option.journey.groups_with_slots():
         yield _("{groups} keep their current shifts, because appointments depend on their hours").format(
-            groups=_join_with_and(booked)
+            groups=translate_lazy(join_names(booked))
         )
-
-
-def _join_with_and(names: Iterable[str]) -> str:
-    return f" {_('and')} ".join(map(translate_name, names))
 
 
 def list_roster_warnings(staffing: Staffing) -> list[str]:

@@ -18,7 +18,7 @@ from journeysim.language import (
     _,
     capitalise,
     get_language,
-    join_with_and,
+    join_names,
     lazy_format,
     translate_lazy,
     translate_name,
@@ -112,7 +112,7 @@ class Baseline:
         data = {**self.data, "options": _build_options(changes)}
         for language, phrases in moves.items() if changes else ():
             with use_language(language):
-                names = {WHAT_IF: capitalise(translate_lazy(join_with_and(phrases))), **label_baseline()}
+                names = {WHAT_IF: capitalise(translate_lazy(join_names(phrases))), **label_baseline()}
             data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
         return to_yaml(to_current_data(data, "ScenarioFile"))
 

@@ -28,7 +28,7 @@ import functools
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from gettext import NullTranslations
@@ -279,10 +279,11 @@ def join_messages(texts: Iterable[str], joiner: str = gettext_noop("{}; {}")) ->
     return functools.reduce(functools.partial(lazy_format, joiner), parts) if parts else ""
 
 
-def join_with_and(names: Sequence[str]) -> str:
-    """Join names into a translatable list of the form "a, b and c"."""
-    *others, last = names or [""]
-    return lazy_format("{} and {}", join_with_commas(others), last) if others else last
+def join_names(names: Iterable[str], conjunction: str = "and") -> str:
+    """Join names into a translatable list of the form "a, b and c", or with the conjunction "or"."""
+    *others, last = [*names] or [""]
+    joiner = gettext_noop("{} or {}") if conjunction == "or" else gettext_noop("{} and {}")
+    return lazy_format(joiner, join_with_commas(others), last) if others else last
 
 
 def join_with_commas(names: Iterable[str]) -> str:

@@ -14,9 +14,8 @@ from journeysim.answer import (
     format_npv,
     format_signed,
     get_programme_cost,
-    join_names,
 )
-from journeysim.language import _, join_sentences
+from journeysim.language import _, join_names, join_sentences, translate_lazy
 from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.market.projection.complaint_cost import COMPLAINT_COST
 from journeysim.report.page_sections import add_unit
@@ -143,7 +142,7 @@ def _explain_conflict(card: Scorecard, option: OptionResult, income: float) -> l
             if income < 0
             else _("The gain of {n} {segments} customers outweighs the loss of other customers.")
         )
-        segments = join_names([format_need(name) for name in opposed], _("and"))
+        segments = translate_lazy(join_names(map(format_need, opposed)))
         return [sentence.format(n=f"{abs(sum(opposed.values())):,.0f}", segments=segments)]
     if card.get_comparison(option, "acquisition_cost_per_year").difference.difference > 0 > income:
         return [_("The new customers cost more to acquire than they bring in within 3 years.")]

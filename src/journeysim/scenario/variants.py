@@ -23,7 +23,7 @@ from journeysim.journey import (
     read_removals,
     sort_problems,
 )
-from journeysim.language import join_with_and, lazy_format
+from journeysim.language import join_names, lazy_format
 from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
 from journeysim.scenario.scenario import Scenario, Variant
 
@@ -100,7 +100,7 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
         if len(variants) == count
         else replace(
             problem,
-            problem=lazy_format("{} (in variant {})", lazy_format(problem.problem), join_with_and(variants)),
+            problem=lazy_format("{} (in variant {})", lazy_format(problem.problem), join_names(variants)),
         )
         for problem, variants in names.items()
     ]

@@ -14,7 +14,7 @@ from journeysim.calibration.estimation.log_times import MAX_DURATION_S, ROUNDING
 from journeysim.calibration.estimation.routes import add_next_steps, select_uncensored
 from journeysim.calibration.estimation.service_times import partition_by_size
 from journeysim.journey import Limitation
-from journeysim.language import join_with_and, lazy_format
+from journeysim.language import join_names, lazy_format
 
 _MIN_COUNT = 5
 """Minimum number of overlaps. Fewer are treated as recording errors."""
@@ -53,7 +53,7 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
         )
     if has_cases and (places := [*_find_history_dependence(steps)]):
         limitations["route-history"] = lazy_format(
-            "the route after {} depends on a case's earlier steps", join_with_and(places)
+            "the route after {} depends on a case's earlier steps", join_names(places)
         )
     return limitations
 

@@ -39,7 +39,7 @@ from journeysim.calibration.validation.judgement import (
 from journeysim.calibration.validation.map_rules import append_map_no_show_calls
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
-from journeysim.language import gettext_noop, join_with_and, lazy_format, list_translations
+from journeysim.language import gettext_noop, join_names, lazy_format, list_translations
 from journeysim.statistics import Estimate, finite_or_none
 from journeysim.units import FloatArray
 
@@ -309,7 +309,7 @@ class CaseVerdict:
     @property
     def sentence(self) -> str:
         """The result of validating the journey map, in one sentence."""
-        differences = join_with_and(
+        differences = join_names(
             [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
         reasons = lazy_format("simulated cases differ from the records by {}", differences)

@@ -17,7 +17,7 @@ from journeysim.calibration.validation.judgement import (
     by_row,
 )
 from journeysim.journey import format_date_range
-from journeysim.language import gettext_noop, join_with_and, lazy_format
+from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.statistics import finite_or_none
 from journeysim.units import FloatArray
 
@@ -85,7 +85,7 @@ class Verdict(BacktestAssessment):
         reason = self.cause or reason
         if self.hours_text:
             reason = lazy_format(
-                "{}, with the largest errors in the hours {}", reason, join_with_and(self.hours_text)
+                "{}, with the largest errors in the hours {}", reason, join_names(self.hours_text)
             )
         return lazy_format("The map is not reliable enough for what-if analysis: {}.", reason)
 
@@ -114,13 +114,13 @@ class Verdict(BacktestAssessment):
             return lazy_format("customers waited just as long when a server was free")
         if self.verdict is MapFitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
-            return lazy_format("Since {}, {}", format_date_range(since, since), join_with_and(texts))
+            return lazy_format("Since {}, {}", format_date_range(since, since), join_names(texts))
         if self.verdict is MapFitness.AGAIN and test.missing_rules:
             rules = [
                 lazy_format("{} ({})", lazy_format(_MISSING_RULE_TEXTS[key]), key)
                 for key in test.missing_rules
             ]
-            return lazy_format("in the records, but not in the map, {}", join_with_and(rules))
+            return lazy_format("in the records, but not in the map, {}", join_names(rules))
         if self.verdict is MapFitness.AGAIN:
             longer, less = (
                 gettext_noop("services took {:.0%} longer"),

@@ -12,7 +12,7 @@ from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import LEAVE, find_reachable_nodes, to_target_shares
-from journeysim.language import gettext_noop, join_with_and, lazy_format
+from journeysim.language import gettext_noop, join_names, lazy_format
 
 _Changes = defaultdict[str, dict[str, Any]]
 """New values by section and name. Those of touchpoints and staff groups hold only the changed keys."""
@@ -41,7 +41,7 @@ def note_back_office_visits(journey: Journey) -> list[Problem]:
     problem = lazy_format(
         "back-office work after a delay ({}) is treated as a visit: it counts as a contact, a wait and a "
         "rating, and leaves no backlog overnight",
-        join_with_and([name for name in points if name in files or name in delayed]),
+        join_names([name for name in points if name in files or name in delayed]),
     )
     hint = gettext_noop(
         "customers also come here directly, so lead the delay to a copy of this step with without_customer: "

@@ -34,7 +34,7 @@ from journeysim.journey.yaml.scalars import (
     normalise_duration,
     parse_duration,
 )
-from journeysim.language import join_messages, join_with_and, lazy_format
+from journeysim.language import join_messages, join_names, lazy_format
 
 FALLBACK_KEY = "other"
 SHARES_TOLERANCE = 1e-6
@@ -494,7 +494,7 @@ class Distribution(DistributionBase):
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         families = [name for name in type(self).model_fields if getattr(self, name) is not None]
-        several = lazy_format("exactly one distribution is required, not {}", join_with_and(families))
+        several = lazy_format("exactly one distribution is required, not {}", join_names(families))
         total = 1.0 if self.mixture is None else math.fsum(part.share for part in self.mixture)
         other_sum = lazy_format("the shares of a mixture sum to {:.6g}, not 1", total)
         return (

@@ -17,7 +17,7 @@ from journeysim.journey import (
     make_value_error,
     union_tag,
 )
-from journeysim.language import join_with_and, lazy_format
+from journeysim.language import join_names, lazy_format
 from journeysim.market.network.graph import (
     DegreeStatistics,
     Network,
@@ -174,11 +174,11 @@ class NetworkForm(StrictModel):
         columns = [*self.named_columns]
         if len(networks) > 1:
             raise make_value_error(
-                lazy_format("exactly one network is required, not {}", join_with_and(networks))
+                lazy_format("exactly one network is required, not {}", join_names(networks))
             )
         if columns and networks != ["file"]:
             raise make_value_error(
-                lazy_format("column names ({}) require a file of ties", join_with_and(columns)),
+                lazy_format("column names ({}) require a file of ties", join_names(columns)),
                 "for example file: data/ties.csv",
             )
         if networks != ["file"] and (self.nodes is not None or self.strong_from is not None):
