@@ -21,7 +21,6 @@ from journeysim.calibration.estimation.fit import (
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate, PatienceFit
 from journeysim.calibration.estimation.presence import Presence
 from journeysim.calibration.estimation.service_times import ANY, ServiceFit
-from journeysim.calibration.maps.map_entries import MapEntry, format_map, format_yaml_key, make_entry
 from journeysim.calibration.maps.map_routes import build_outcome_sections, build_route_entries, find_reachable
 from journeysim.calibration.maps.map_values import (
     format_assumption,
@@ -49,6 +48,7 @@ from journeysim.journey import (
     parse_leniently,
     respell_text,
 )
+from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
 from journeysim.units import FloatArray, format_time

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from journeysim.calibration.estimation.fit import BranchFit, TouchpointFit
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate
 from journeysim.calibration.estimation.routes import LEAVE, ReturnVisitFit, RouteRuleFit
-from journeysim.calibration.maps.map_entries import MapEntry, format_yaml_key, make_entry
 from journeysim.calibration.maps.map_values import (
     format_assumption,
     format_distribution,
@@ -17,6 +16,7 @@ from journeysim.calibration.maps.map_values import (
     round_shares,
 )
 from journeysim.journey import find_reachable_nodes
+from journeysim.journey.yaml.editor import MapEntry, format_yaml_key, make_entry
 from journeysim.language import _
 
 _MIN_PROBABILITY = 0.0001

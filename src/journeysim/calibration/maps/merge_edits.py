@@ -12,23 +12,15 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder
-from journeysim.calibration.maps.map_entries import (
+from journeysim.calibration.maps.map_names import (
     NAMED_SECTIONS,
-    YAML_LOADER,
-    MapEntry,
     NameChanges,
     detect_user_renames,
     find_name_nodes,
-    format_map,
-    format_yaml_key,
     get_served_lines,
     is_similar,
     match_previous_names,
-    node_to_data,
-    parse_entries,
     parse_section,
     rename_in_map,
 )
@@ -45,6 +37,14 @@ from journeysim.journey import (
     parse_leniently,
     read_document,
     respell_text,
+)
+from journeysim.journey.yaml.editor import (
+    MapEntry,
+    compose,
+    format_map,
+    format_yaml_key,
+    node_to_data,
+    parse_entries,
 )
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
@@ -195,8 +195,7 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
     These entries no longer occur in the records.
     """
-    root = yaml.compose(format_map(entries.values()), Loader=YAML_LOADER)
-    assert root is not None
+    root = compose(format_map(entries.values()))
     needed = [(section, node.value) for node, section in find_name_nodes(root)]
     served = {
         name for group in node_to_data(root).get("staff", {}).values() for name in get_served_lines(group)

@@ -10,15 +10,15 @@ import yaml
 from journeysim.calibration.estimation.calling_ratio import OTHER_TYPES
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.estimation.routes import BalkingFit
-from journeysim.calibration.maps.map_entries import (
-    YAML_LOADER,
+from journeysim.calibration.maps.map_names import get_served_lines
+from journeysim.calibration.maps.map_values import format_duration, format_interval
+from journeysim.journey.yaml.editor import (
     MapEntry,
+    compose,
     format_yaml_key,
-    get_served_lines,
     make_entry,
     node_to_data,
 )
-from journeysim.calibration.maps.map_values import format_duration, format_interval
 from journeysim.language import _
 
 
@@ -84,7 +84,7 @@ def expand_flow_mapping(entry: MapEntry) -> MapEntry:
     if entry.entries or not isinstance(entry.data, dict):
         return entry
     try:
-        node = yaml.compose(text, Loader=YAML_LOADER)
+        node = compose(text)
     except yaml.YAMLError:  # an alias of an anchor elsewhere in the map
         return entry
     if not isinstance(node, yaml.MappingNode):

@@ -34,7 +34,7 @@ from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS
 from journeysim.calibration.estimation.fit import fit_branch
 from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder, is_bank_folder
 from journeysim.calibration.maps.fitted_map import write_map
-from journeysim.calibration.maps.map_entries import rename_in_map, translate_fit_names
+from journeysim.calibration.maps.map_names import rename_in_map, translate_fit_names
 from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_map
 from journeysim.calibration.validation.backtest import build_recorded_arrivals
 from journeysim.calibration.validation.log_kinds import CleanedRecords

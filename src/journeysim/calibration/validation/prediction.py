@@ -21,7 +21,7 @@ from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.estimation.presence import measure_idle_server_waits
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.calibration.maps.fitted_map import write_map
-from journeysim.calibration.maps.map_entries import apply_map_names
+from journeysim.calibration.maps.map_names import apply_map_names
 from journeysim.calibration.maps.merge_edits import find_map_renames
 from journeysim.calibration.validation.backtest import BackTest, Replay, back_test, parse_last_fitted_day
 from journeysim.calibration.validation.case_backtest import CaseTest, CaseVerdict, backtest_cases

@@ -1,13 +1,12 @@
-"""Comment-preserving parsing, formatting and renaming of map text, so that a refit can merge user edits."""
+"""The names in a fitted map: matching them to the previous map's, renaming and translating them."""
 
 from __future__ import annotations
 
 import functools
-import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, fields, is_dataclass, replace
+from dataclasses import fields, is_dataclass, replace
 from difflib import SequenceMatcher
 from pathlib import Path
 from typing import Any, TypeVar, cast
@@ -18,6 +17,7 @@ import yaml
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import Log
 from journeysim.journey import look_up_keys
+from journeysim.journey.yaml.editor import compose, format_yaml_key, node_to_data, replace_spans
 from journeysim.language import (
     Language,
     MapLanguage,
@@ -26,121 +26,6 @@ from journeysim.language import (
     get_translations,
     gettext_noop,
 )
-
-_PLAIN_KEY = re.compile(r"[^\W\d_]([\w -]*\w)?")
-YAML_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-
-
-@dataclass(frozen=True)
-class MapEntry:
-    """One key of a journey map's YAML file, with its value, nested entries and comments."""
-
-    key_text: str = ""  # the key exactly as written
-    above: Sequence[str] = ()  # comment lines before the key, indented relative to it
-    value: str = ""  # text after the key; empty if a block follows
-    comment: str = ""  # end-of-line comment, including the spaces before it
-    below: Sequence[str] = ()  # continuation lines of the value, indented relative to the key
-    data: Any = ""  # the parsed value, with scalars as strings; set only by parsing
-    # Nested entries of a block mapping. A flow mapping (in braces) is treated as a single value.
-    entries: Mapping[str, MapEntry] = field(default_factory=dict)
-    end: Sequence[str] = ()  # comments after the nested entries, at their indentation; used only in writing
-
-    def format_lines(self, indent: str = "") -> Iterator[str]:
-        """Yield the lines of YAML text for this entry and its nested entries."""
-        value = f" {self.value}" if self.value else ""
-        own = [*self.above, f"{self.key_text}:{value}{self.comment}", *self.below]
-        yield from (f"{indent}{line}" if line else "" for line in own)
-        for entry in self.entries.values():
-            yield from entry.format_lines(f"{indent}  ")
-        yield from (f"{indent}  {line}" for line in self.end)
-
-
-def parse_entries(text: str) -> MapEntry:
-    """Parse the YAML text of a valid journey map into a tree of entries.
-
-    The comments at the end of the text are stored in ``below``.
-    """
-    lines = text.splitlines()
-    root: Any = yaml.compose(text, Loader=YAML_LOADER)
-    entries, end = _parse_mapping(root, lines, -1)
-    return MapEntry(entries=entries, data=node_to_data(root), below=lines[end + 1 :])
-
-
-def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[dict[str, MapEntry], int]:
-    """Parse a YAML block mapping, and return its entries and the number of its last line.
-
-    ``end`` is the last line of the preceding content.
-    """
-    entries = {}
-    for key, value in node.value:
-        at, column = key.start_mark.line, key.start_mark.column
-        above = [_dedent(line, column) for line in lines[end + 1 : at]]
-        entry = MapEntry(lines[at][column : key.end_mark.column], above, data=node_to_data(value))
-        rest = lines[at][key.end_mark.column :].partition(":")[2].rstrip()
-        if isinstance(value, yaml.MappingNode) and not value.flow_style:
-            inner, end = _parse_mapping(value, lines, at)
-            entries[key.value] = replace(entry, comment=rest, entries=inner)
-            continue
-        end, last_column = _find_node_end(value)
-        below = [_dedent(line, column) for line in lines[at + 1 : end + 1]]
-        if value.start_mark.line > at:
-            entries[key.value] = replace(entry, comment=rest, below=below)
-        elif below:
-            entries[key.value] = replace(entry, value=rest.strip(), below=below)
-        else:
-            written, comment = lines[at][value.start_mark.column : last_column], lines[at][last_column:]
-            entries[key.value] = replace(entry, value=written, comment=comment.rstrip())
-    return entries, end
-
-
-def _dedent(line: str, column: int) -> str:
-    """Remove up to ``column`` characters of indentation from a line."""
-    return line[:column].lstrip() + line[column:].rstrip()
-
-
-def _find_node_end(node: Any) -> tuple[int, int]:
-    """Return the line and column at which a YAML value ends, excluding any comments after it.
-
-    A block's own end mark cannot be used, because it comes after those comments.
-    """
-    if isinstance(node, yaml.ScalarNode) and node.style in ("|", ">"):
-        return max(node.end_mark.line - 1, node.start_mark.line), 0
-    if isinstance(node, yaml.ScalarNode) or node.flow_style or not node.value:
-        return node.end_mark.line, node.end_mark.column
-    last = node.value[-1]
-    return _find_node_end(last[1] if isinstance(last, tuple) else last)
-
-
-def node_to_data(node: yaml.Node) -> Any:
-    """Convert a YAML node to plain dicts and lists, with all scalars as strings."""
-    if isinstance(node, yaml.MappingNode):
-        return {key.value: node_to_data(value) for key, value in node.value}
-    return [node_to_data(item) for item in node.value] if isinstance(node, yaml.SequenceNode) else node.value
-
-
-def make_entry(
-    key: str,
-    value: str = "",
-    note: str = "",
-    entries: Iterable[MapEntry] = (),
-    *,
-    above: Sequence[str] = (),
-    below: Sequence[str] = (),
-    end: Sequence[str] = (),
-) -> MapEntry:
-    """Create a YAML entry for a journey map, with an optional end-of-line comment."""
-    comment = f"    # {note}" if note else ""
-    return MapEntry(
-        key, above, value, comment, below, entries={inner.key_text: inner for inner in entries}, end=end
-    )
-
-
-def format_map(entries: Iterable[MapEntry], end: Iterable[str] = ()) -> str:
-    """Format YAML entries as the text of a journey map, followed by any closing comments."""
-    return "\n".join([*(line for one in entries for line in one.format_lines()), *end, ""])
-
-
-# -- names -----------------------------------------------------------------------------------------------
 
 NameChanges = Mapping[str, Mapping[str, str]]
 """For each section of a map, a mapping from old names to new names."""
@@ -183,22 +68,12 @@ def rename_in_map(text: str, names: NameChanges) -> str:
     """
     if not any(names.values()):
         return text
-    root = yaml.compose(text, Loader=YAML_LOADER)
-    assert root is not None
-    renamed = {
-        (node.start_mark.index, node.end_mark.index): name
-        for node, section in find_name_nodes(root)
+    edits = {
+        (node.start_mark.index, node.end_mark.index, format_yaml_key(name))
+        for node, section in find_name_nodes(compose(text))
         if (name := names.get(section, {}).get(node.value))
     }
-    for (start, end), name in sorted(renamed.items(), reverse=True):
-        text = text[:start] + format_yaml_key(name) + text[end:]
-    return text
-
-
-def format_yaml_key(name: str) -> str:
-    """Format a name for YAML, quoting it if it would not otherwise be read back as the same string."""
-    is_plain = _PLAIN_KEY.fullmatch(name) and name.lower() not in ("true", "false", "null")
-    return name if is_plain else json.dumps(name, ensure_ascii=False)
+    return replace_spans(text, edits)
 
 
 def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
@@ -226,8 +101,7 @@ def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tup
 
 def parse_section(text: str, name: str) -> dict[str, Any]:
     """Parse one section of a journey map, or return an empty dict if the section is missing."""
-    root = yaml.compose(text, Loader=YAML_LOADER)
-    assert root is not None
+    root = compose(text)
     section = node_to_data(root).get(name)
     return section if isinstance(section, dict) else {}
 
