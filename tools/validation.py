@@ -287,7 +287,7 @@ def training() -> Rows:
 def presets() -> Rows:
     """Yield the table of one simulated year of the city branch under each behaviour preset."""
     from journeysim import load_journey, run, what_if
-    from journeysim.market.dynamics.churn import BASE_REASONS
+    from journeysim.market.retention.churn import BASE_REASONS
 
     journey = load_journey(ROOT / "journeys/city-branch.yaml")
     options: dict[str, dict[str, Any]] = {

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from tests.support.market.maps import MAP, SCENARIO
 
-from journeysim.market.projection.money import NPV_MONTHS
+from journeysim.market.money import NPV_MONTHS
 from journeysim.running.execution import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import golden

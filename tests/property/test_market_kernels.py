@@ -31,14 +31,14 @@ from journeysim.market.dynamics.bank_choice import (
     compute_preference_shares,
     fit_images,
 )
-from journeysim.market.dynamics.churn import (
+from journeysim.market.projection.replication import project_options
+from journeysim.market.retention.churn import (
     ChurnCalibration,
     ChurnProbabilities,
     calibrate_churn,
     compute_contagion,
     compute_hazards,
 )
-from journeysim.market.projection.replication import project_options
 from journeysim.market.word_of_mouth import CombinedExposures, update_reputation
 
 PEOPLE, BANKS = 60, 3

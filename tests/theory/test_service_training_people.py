@@ -19,8 +19,8 @@ from journeysim.market.customers.satisfaction import (
     update_satisfaction,
 )
 from journeysim.market.dynamics.bank_choice import BankChoiceSet
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, ChurnCalibration, compute_hazards
 from journeysim.market.network.graph import small_world
+from journeysim.market.retention.churn import FIRST_VOLUNTARY, ChurnCalibration, compute_hazards
 from journeysim.market.word_of_mouth import sample_stories, simulate_cascade, update_reputation
 
 RULES = default_behaviour()

@@ -158,7 +158,7 @@ static void compute_probabilities(
     if (interventions->stays) apply_programmes(p, interventions, banks->banks);
 }
 
-/* Arguments and outputs of evaluate_moves(). Cells are cohorts by segments, as in market/dynamics/flows.py. */
+/* Arguments and outputs of evaluate_moves(). Cells are cohorts by segments, as in market/customers/flows.py. */
 typedef struct {
     const uint8_t *is_retained;  /* by person: has been our customer since the horizon began */
     const double *u;             /* by person, or NULL: a person moves if this is below their probability */

@@ -22,7 +22,7 @@ from journeysim.demo.progress import ProgressFactory, ignore_progress
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
-from journeysim.market.dynamics.churn import BASE_REASONS
+from journeysim.market.retention.churn import BASE_REASONS
 from journeysim.running import Progress
 from journeysim.scenario import Scenario, compute_run_id
 

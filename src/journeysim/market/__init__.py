@@ -5,6 +5,7 @@
 - ``customers``: the state of each person, and the effect of visits on satisfaction and loyalty.
 - ``network``: the social network, generated or read from files.
 - ``word_of_mouth``: the models of how stories spread and change reputations.
+- ``retention``: churn, tenure, programmes, states and lifetime value. ``money``: their cash flows.
 - ``dynamics``: the steps of a month, from visits to churn and choice of bank.
 - ``projection``: the monthly loop of a replication, and its metrics and NPV.
 
@@ -17,10 +18,9 @@ from typing import TYPE_CHECKING
 
 from journeysim.former_names import forward_former_names
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.churn import REPORTED_REASONS, compute_annual_hazard
 from journeysim.market.dynamics.node_attributes import list_person_ids
 from journeysim.market.dynamics.people import apportion
-from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
+from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.network.conversion import attach_networks
 from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list, read_network
@@ -54,9 +54,10 @@ from journeysim.market.parameters.presets import (
 )
 from journeysim.market.parameters.uncertainty import HYPERCUBE_SIZE, SamplingMethod, apply_parameter_sample
 from journeysim.market.projection.metrics import compute_projection_metrics, reproduction
-from journeysim.market.projection.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.projection.records import FLOW_ARROW, OUR_BANK_NAME, format_flow_name
 from journeysim.market.projection.replication import Projection, build_network, project_options
+from journeysim.market.retention.churn import REPORTED_REASONS, compute_annual_hazard
+from journeysim.market.retention.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.market.settings import (
     MONTHS_PER_YEAR,
     Bank,

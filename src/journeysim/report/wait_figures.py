@@ -17,7 +17,7 @@ from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, create_panels
 from journeysim.units import FloatArray
 
 if TYPE_CHECKING:
-    from journeysim.calibration.retention.customers import CustomerFit
+    from journeysim.calibration.churn.customers import CustomerFit
     from journeysim.market.customers.remembered_waits import CustomerMonths
 
 _BAND_QUANTILES = (0.1, 0.3, 0.5, 0.7, 0.9, 0.97)
@@ -50,7 +50,7 @@ def churn_and_satisfaction_by_wait(
     InputError
         If the fit has no map, or neither an effect of waiting nor a survey.
     """
-    from journeysim.calibration.retention.chain import simulate_customer_months
+    from journeysim.calibration.churn.chain import simulate_customer_months
 
     count = (fit.wait_ratio is not None) + (fit.survey is not None)
     if fit.journey is None or not count:

@@ -10,8 +10,8 @@ from journeysim.errors import Problem
 from journeysim.journey import BUILT_IN_OUTCOMES, Document, flag_needs_reaching_outcomes, make_problem
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR, OURS, Market, compute_annual_hazard
-from journeysim.market.dynamics.customer_states import compute_switching_hazard
 from journeysim.market.parameters.state_schema import CustomerState
+from journeysim.market.retention.states import compute_switching_hazard
 from journeysim.scenario.scenario import Option
 
 NO_ENTRY_HINT = gettext_noop(

@@ -60,7 +60,7 @@ NOT_RUN = {
     "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
     "journeysim animate clear-the-backlog": "it opens a browser; test_animation.py runs it without one",
     "journeysim fit-churn customers.csv --tickets": (
-        "it needs years of records; tests/unit/calibration/retention/test_chain.py generates them"
+        "it needs years of records; tests/unit/calibration/churn/test_chain.py generates them"
     ),
 }
 """Commands that are not run, keyed by their opening text after `.venv/bin/`, with the reason."""

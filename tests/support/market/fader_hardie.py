@@ -6,9 +6,9 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration import fit_customers
-from journeysim.calibration.retention.customers import CustomerFit
+from journeysim.calibration.churn.customers import CustomerFit
 from journeysim.market import load_behaviour
-from journeysim.market.dynamics.tenure import TenureCurve
+from journeysim.market.retention.tenure import TenureCurve
 from journeysim.units import FloatArray
 
 RETAINED_PERCENT = {

@@ -15,9 +15,9 @@ from journeysim.files import to_yaml
 from journeysim.market import Behaviour, Market, ScoreDistribution, State, load_behaviour
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.dynamics.bank_choice import BankChoiceSet, build_attraction, build_choice_inputs
-from journeysim.market.dynamics.churn import ChurnCalibration, build_hazard_inputs
 from journeysim.market.dynamics.moves import ChurnChoiceModel, build_interventions
 from journeysim.market.parameters.behaviour import BankChoiceRules, ChurnRules
+from journeysim.market.retention.churn import ChurnCalibration, build_hazard_inputs
 from journeysim.market.word_of_mouth import audience_size_cdf
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario

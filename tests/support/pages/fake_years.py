@@ -6,7 +6,7 @@ import pytest
 
 from journeysim.demo import lesson_page
 from journeysim.demo.year_projection import YearProjection
-from journeysim.market.dynamics.churn import BASE_REASONS
+from journeysim.market.retention.churn import BASE_REASONS
 
 
 def make_year(gain: float = -396, margin: float = 50) -> YearProjection:

@@ -8,8 +8,8 @@ import pytest
 import journeysim
 from journeysim.answer.recommendation import describe_payoff
 from journeysim.answer.uncertainty import GainDistribution
+from journeysim.market.money import CustomerLedger
 from journeysim.market.parameters.behaviour import MoneyRules
-from journeysim.market.projection.money import CustomerLedger
 from journeysim.report import report_html
 
 SHOP = """

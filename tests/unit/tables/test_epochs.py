@@ -10,7 +10,7 @@ import pytest
 from xlsxwriter import Workbook
 
 import journeysim
-from journeysim.calibration.retention.cells import parse_periods
+from journeysim.calibration.churn.cells import parse_periods
 from journeysim.tables import RowReader, binary_workbooks, check_data_file, read_sheets
 from journeysim.tables.epochs import EPOCH_1904, read_epoch
 from journeysim.tables.serial_dates import convert_serial_dates

@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from journeysim.branch import DrawCache, RandomStreams
+from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.customers.shock import replace_shock
 from journeysim.market.dynamics.bank_choice import BankChoiceSet
-from journeysim.market.dynamics.flows import CustomerFlows
 from journeysim.market.dynamics.moves import build_churn_choice_model
 from journeysim.market.dynamics.option_state import OptionState
-from journeysim.market.dynamics.programmes import ProgrammeEffects
+from journeysim.market.retention.programmes import ProgrammeEffects
 from journeysim.units import FloatArray, IntArray
 
 

@@ -8,8 +8,8 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch import SimulatedDays, merge_names
+from journeysim.market.customers.flows import CustomerFlows, merge_our_cohorts
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.flows import CustomerFlows, merge_our_cohorts
 from journeysim.units import FloatArray, IntArray
 
 

@@ -15,11 +15,18 @@ import numpy as np
 
 from journeysim.branch import DrawCache, DrawId, RandomStreams
 from journeysim.compiled import BankAttraction, WordArray, market_loops
+from journeysim.market.customers.flows import CustomerFlows, count_cells, find_cells
 from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.bank_choice import BankChoiceSet, build_attraction, build_choice_inputs
 from journeysim.market.dynamics.banks import SimulatedBranch
-from journeysim.market.dynamics.churn import (
+from journeysim.market.dynamics.newcomers import CHOICES
+from journeysim.market.dynamics.option_state import OptionState
+from journeysim.market.dynamics.people import sample_dispositions
+from journeysim.market.dynamics.propagation import compute_custom_hazard_factor
+from journeysim.market.dynamics.risk_selection import RISK_FADING
+from journeysim.market.parameters.word_of_mouth_schema import Programme
+from journeysim.market.retention.churn import (
     ALL_REASONS,
     FIRST_VOLUNTARY,
     build_hazard_inputs,
@@ -27,14 +34,7 @@ from journeysim.market.dynamics.churn import (
     compute_hazards,
     record_churn,
 )
-from journeysim.market.dynamics.flows import CustomerFlows, count_cells, find_cells
-from journeysim.market.dynamics.newcomers import CHOICES
-from journeysim.market.dynamics.option_state import OptionState
-from journeysim.market.dynamics.people import sample_dispositions
-from journeysim.market.dynamics.programmes import ProgrammeEffects, record_movers
-from journeysim.market.dynamics.propagation import compute_custom_hazard_factor
-from journeysim.market.dynamics.risk_selection import RISK_FADING
-from journeysim.market.parameters.word_of_mouth_schema import Programme
+from journeysim.market.retention.programmes import ProgrammeEffects, record_movers
 from journeysim.market.word_of_mouth import has_market_rule
 from journeysim.units import BoolArray, FloatArray, IntArray
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.market.dynamics.flows import CustomerFlows
-from journeysim.market.dynamics.programmes import ProgrammeEffects
+from journeysim.market.customers.flows import CustomerFlows
+from journeysim.market.retention.programmes import ProgrammeEffects
 from journeysim.units import FloatArray
 
 CHOICES = ("word_of_mouth", "general_impression", "size", "convenience", "win_back", "referral")

@@ -12,8 +12,8 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.churn import ALL_REASONS, FIRST_VOLUNTARY
 from journeysim.market.dynamics.moves import BankMoves, ChurnChoiceModel
+from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 from journeysim.units import FloatArray, IntArray
 
 

@@ -18,9 +18,9 @@ from __future__ import annotations
 
 import numpy as np
 
+from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY
-from journeysim.market.dynamics.flows import CustomerFlows
+from journeysim.market.retention.churn import FIRST_VOLUNTARY
 from journeysim.units import FloatArray
 
 # These two rates suit the city branch. They are chosen for the precision of the results.

@@ -21,8 +21,8 @@ from journeysim.market.customers.remembered_waits import (
 )
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.banks import SimulatedBranch
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, weigh_waiting
 from journeysim.market.parameters.behaviour import ChurnRules
+from journeysim.market.retention.churn import FIRST_VOLUNTARY, weigh_waiting
 from journeysim.units import FloatArray
 
 MATCHING_MONTHS = 6

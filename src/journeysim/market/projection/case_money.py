@@ -11,7 +11,7 @@ import numpy as np
 from journeysim.branch import CaseTotals, count_warm_up_days
 from journeysim.journey import Journey, has_outcome_values
 from journeysim.market.customers.state import OURS
-from journeysim.market.projection.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
+from journeysim.market.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from journeysim.market.customers.satisfaction import compute_complaint_share
-from journeysim.market.projection.money import NPV_MONTHS, extrapolate_rates
+from journeysim.market.money import NPV_MONTHS, extrapolate_rates
 from journeysim.market.projection.records import COMPLAINT_KINDS
 from journeysim.market.projection.replication import Projection
 from journeysim.units import FloatArray

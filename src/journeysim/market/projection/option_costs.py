@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 import numpy as np
 
 from journeysim.branch import Metric
+from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.parameters.behaviour import MoneyRules
-from journeysim.market.projection.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.projection.programme_controls import NPV_METRICS, WITHOUT_EFFECT
 from journeysim.market.settings import MONTHS_PER_YEAR, MarketOption
 

@@ -20,7 +20,7 @@ from journeysim.market.dynamics.bank_choice import (
     fit_images,
     solve_choice_constants,
 )
-from journeysim.market.dynamics.churn import ChurnCalibration, ChurnProbabilities, compute_hazards
+from journeysim.market.retention.churn import ChurnCalibration, ChurnProbabilities, compute_hazards
 from journeysim.units import FloatArray
 
 RULES = behaviour_with()

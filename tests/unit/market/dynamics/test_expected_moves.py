@@ -9,11 +9,11 @@ from tests.support.market.small_markets import make_move_model, make_scenario, m
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, ChurnCalibration
-from journeysim.market.dynamics.flows import RETAINED_COHORT, CustomerFlows, merge_our_cohorts
-from journeysim.market.dynamics.programmes import ProgrammeEffects, mark_referred
+from journeysim.market.customers.flows import RETAINED_COHORT, CustomerFlows, merge_our_cohorts
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.projection.replication import project_options
+from journeysim.market.retention.churn import FIRST_VOLUNTARY, ChurnCalibration
+from journeysim.market.retention.programmes import ProgrammeEffects, mark_referred
 from journeysim.market.word_of_mouth import MarketRules
 
 PEOPLE = 1500

@@ -9,11 +9,11 @@ from tests.support.market.small_markets import make_move_model, make_scenario, m
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
-from journeysim.market.dynamics.churn import ALL_REASONS, FIRST_VOLUNTARY
-from journeysim.market.dynamics.flows import CustomerFlows
+from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.dynamics.risk_selection import RISK_FADING, add_losses, compute_due_losses
 from journeysim.market.projection import month, records
 from journeysim.market.projection.replication import project_options
+from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 
 
 def sample_month_ends(factor, months):

@@ -17,9 +17,9 @@ from journeysim import load_scenario, run
 from journeysim.branch import RandomStreams
 from journeysim.market import MarketOption, Timeline
 from journeysim.market.dynamics.banks import ScoreSample
-from journeysim.market.dynamics.churn import BASE_REASONS, IS_SERVICE_REASON, compute_hazards
 from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.projection.replication import Projection, build_initial_state, project_options
+from journeysim.market.retention.churn import BASE_REASONS, IS_SERVICE_REASON, compute_hazards
 
 
 def baseline(**changes: Any) -> MarketOption:

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 import polars as pl
 
-from journeysim.calibration.retention.life_tables import LifeTable, pool_tables, to_annual_churn
-from journeysim.calibration.retention.period_totals import UNKNOWN_YEAR
-from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
+from journeysim.calibration.churn.life_tables import LifeTable, pool_tables, to_annual_churn
+from journeysim.calibration.churn.period_totals import UNKNOWN_YEAR
+from journeysim.calibration.churn.records import ChurnRecords
+from journeysim.calibration.churn.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import LIFETIME_MONTHS, MAX_SPREAD, MONTHS_PER_YEAR
 from journeysim.statistics import estimate_mean, ratio_of_means

@@ -7,13 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
 
 import numpy as np
 
 from journeysim.market.parameters.behaviour import MoneyRules
-from journeysim.market.projection.records import MonthRecord
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.units import FloatArray, IntArray
+
+if TYPE_CHECKING:
+    from journeysim.market.projection.records import MonthRecord
 
 NPV_MONTHS = 36
 """Number of months that the NPV covers. Retained customers keep earning margin after the first year."""

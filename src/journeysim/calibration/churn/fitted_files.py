@@ -40,8 +40,8 @@ from journeysim.market import (
 from journeysim.scenario import what_if
 
 if TYPE_CHECKING:
-    from journeysim.calibration.retention.customers import CustomerFit
-    from journeysim.calibration.retention.estimates import FittedParameter
+    from journeysim.calibration.churn.customers import CustomerFit
+    from journeysim.calibration.churn.estimates import FittedParameter
 
 _NEW_FILE_HEADER = f"""\
 # Parameters fitted to your bank's own data. All others come from the preset; see `journeysim assumptions`.

@@ -6,10 +6,12 @@ A customer who leaves our bank leaves every state.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams, hash_name
+from journeysim.market.customers.flows import RETAINED_COHORT, CustomerFlows
 from journeysim.market.customers.members import (
     JOINED,
     RETAINED,
@@ -20,14 +22,14 @@ from journeysim.market.customers.members import (
 )
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.bank_choice import build_attraction
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, compute_contagion, compute_hazards
-from journeysim.market.dynamics.flows import RETAINED_COHORT, CustomerFlows
-from journeysim.market.dynamics.option_state import OptionState, build_choice_set
 from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.market.parameters.state_schema import CustomerState
+from journeysim.market.retention.churn import FIRST_VOLUNTARY, compute_contagion, compute_hazards
 from journeysim.market.settings import CALIBRATION_MONTHS, MONTHS_PER_YEAR, Market
 from journeysim.units import BoolArray, FloatArray, IntArray
+
+if TYPE_CHECKING:
+    from journeysim.market.dynamics.option_state import OptionState
 
 _COHORTS = [OURS, RETAINED_COHORT]
 """The rows of `OptionState.customers` that correspond to `JOINED` and `RETAINED`."""
@@ -179,7 +181,7 @@ def compute_state_hazard_factor(option: OptionState, month: int, elapsed: int) -
         if each.form.churn_per_year is None:
             continue
         if usual is None:
-            attraction = build_attraction(state, build_choice_set(option, elapsed), behaviour.choosing)
+            attraction = option.compute_attraction(elapsed)
             contagion = compute_contagion(state, option.network, month, behaviour.leaving)
             hazard = compute_hazards(
                 state, contagion, attraction, option.calibration.churn, behaviour.leaving

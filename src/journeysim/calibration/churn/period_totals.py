@@ -9,7 +9,7 @@ from datetime import date
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.retention.cells import (
+from journeysim.calibration.churn.cells import (
     PERIOD_MONTHS,
     Period,
     find_spacing,
@@ -18,10 +18,10 @@ from journeysim.calibration.retention.cells import (
     parse_periods,
     to_calendar_months,
 )
-from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
-from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.roles import PERCENT_WORDS, RATE_WORDS
-from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.calibration.churn.life_tables import LifeTable, pool_tables
+from journeysim.calibration.churn.records import ChurnRecords
+from journeysim.calibration.churn.roles import PERCENT_WORDS, RATE_WORDS
+from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import Cell, format_short_list, normalise_heading

@@ -11,7 +11,7 @@ from datetime import date, timedelta
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.retention.cells import (
+from journeysim.calibration.churn.cells import (
     DAYS_PER_MONTH,
     Period,
     find_unit,
@@ -20,10 +20,10 @@ from journeysim.calibration.retention.cells import (
     name_unit,
     parse_duration,
 )
-from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
-from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.roles import COUNT_WORDS, ROLES
-from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.calibration.churn.life_tables import LifeTable, pool_tables
+from journeysim.calibration.churn.records import ChurnRecords
+from journeysim.calibration.churn.roles import COUNT_WORDS, ROLES
+from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import (

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.calibration.retention.cells import (
+from journeysim.calibration.churn.cells import (
     PERIOD_MONTHS,
     Period,
     find_spacing,
@@ -18,10 +18,10 @@ from journeysim.calibration.retention.cells import (
     parse_periods,
     to_calendar_months,
 )
-from journeysim.calibration.retention.life_tables import LifeTable
-from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS
-from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.calibration.churn.life_tables import LifeTable
+from journeysim.calibration.churn.records import ChurnRecords
+from journeysim.calibration.churn.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS
+from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import Cell, DataFileError, normalise_heading

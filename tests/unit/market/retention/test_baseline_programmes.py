@@ -10,8 +10,8 @@ import pytest
 from tests.support.market.small_town import town
 
 from journeysim.market import MarketOption, project_options
-from journeysim.market.dynamics.programmes import is_active
 from journeysim.market.parameters.word_of_mouth_schema import Programme
+from journeysim.market.retention.programmes import is_active
 
 REVIEWS = {"reviews": {"posted": 1, "per_star": 2, "half_life_months": 2}}
 CHURN = {"young": 0.3, "old": 0.3}

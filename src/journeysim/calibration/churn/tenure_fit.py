@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.retention.life_tables import LifeTable
+from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.market import MAX_SPREAD, TenureCurve
 from journeysim.units import FloatArray
 

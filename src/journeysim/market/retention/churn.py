@@ -27,9 +27,9 @@ import numpy as np
 from journeysim.compiled import BankAttraction, market_loops
 from journeysim.market.customers.shock import CHURN_EFFECT
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
+from journeysim.market.retention.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.units import FloatArray, IntArray
 
 ChurnReason = Literal[

@@ -6,18 +6,20 @@ Assumption: customers go on entering states as in the last simulated year, and t
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
+from journeysim.market.customers.flows import RETAINED_COHORT
 from journeysim.market.customers.members import RETAINED, Members, add_entries, age_members, compute_share
-from journeysim.market.dynamics.customer_states import compute_switching_hazard
-from journeysim.market.dynamics.flows import RETAINED_COHORT
+from journeysim.market.money import NPV_MONTHS
 from journeysim.market.parameters.state_schema import CustomerState
-from journeysim.market.projection.money import NPV_MONTHS
-from journeysim.market.projection.replication import Projection
+from journeysim.market.retention.states import compute_switching_hazard
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.units import FloatArray
+
+if TYPE_CHECKING:
+    from journeysim.market.projection.replication import Projection
 
 _TINY = 1e-12
 

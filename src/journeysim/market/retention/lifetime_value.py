@@ -8,26 +8,29 @@ Gupta, Lehmann & Stuart (2004), Valuing customers, for the case of a constant ma
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.market.dynamics.programmes import is_active
-from journeysim.market.dynamics.tenure import LIFETIME_MONTHS
-from journeysim.market.projection.money import (
+from journeysim.market.money import (
     NPV_MONTHS,
     CustomerLedger,
     compute_discount_factors,
     extrapolate_rates,
 )
-from journeysim.market.projection.replication import Projection
-from journeysim.market.projection.state_outlook import (
+from journeysim.market.retention.programmes import is_active
+from journeysim.market.retention.state_outlook import (
     follow_final_customers,
     follow_todays_customers,
     has_valued_states,
     remove_state_churn,
 )
+from journeysim.market.retention.tenure import LIFETIME_MONTHS
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray
+
+if TYPE_CHECKING:
+    from journeysim.market.projection.replication import Projection
 
 
 def compute_lifetime_values(

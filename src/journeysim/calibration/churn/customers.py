@@ -10,15 +10,14 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.calibration.logs.records import parse_date_argument
-from journeysim.calibration.retention.cells import PERIOD_MONTHS
-from journeysim.calibration.retention.chain import add_chain
-from journeysim.calibration.retention.customer_tickets import (
+from journeysim.calibration.churn.cells import PERIOD_MONTHS
+from journeysim.calibration.churn.chain import add_chain
+from journeysim.calibration.churn.customer_tickets import (
     LOG_ROLES,
     CustomerTickets,
     read_customer_tickets,
 )
-from journeysim.calibration.retention.estimates import (
+from journeysim.calibration.churn.estimates import (
     FittedParameter,
     SegmentChurn,
     describe_agreement,
@@ -32,14 +31,15 @@ from journeysim.calibration.retention.estimates import (
     warn_about_fit,
     warn_about_level,
 )
-from journeysim.calibration.retention.fitted_files import write_behaviour, write_scenario
-from journeysim.calibration.retention.life_tables import pool_tables, to_annual_churn
-from journeysim.calibration.retention.reading import read_churn_records
-from journeysim.calibration.retention.records import MEASURES, VALUE_KINDS, ChurnRecords, TableOptions
-from journeysim.calibration.retention.roles import ROLES
-from journeysim.calibration.retention.survey import SurveyFit
-from journeysim.calibration.retention.tenure_fit import fit_retention
-from journeysim.calibration.retention.wait_ratio import WaitRatio
+from journeysim.calibration.churn.fitted_files import write_behaviour, write_scenario
+from journeysim.calibration.churn.life_tables import pool_tables, to_annual_churn
+from journeysim.calibration.churn.reading import read_churn_records
+from journeysim.calibration.churn.records import MEASURES, VALUE_KINDS, ChurnRecords, TableOptions
+from journeysim.calibration.churn.roles import ROLES
+from journeysim.calibration.churn.survey import SurveyFit
+from journeysim.calibration.churn.tenure_fit import fit_retention
+from journeysim.calibration.churn.wait_ratio import WaitRatio
+from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.errors import InputError
 from journeysim.guesses import hint_at_arguments
 from journeysim.journey import accept_either_name, to_current_path

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from journeysim.calibration.retention.cells import find_unit, name_unit, parse_age, parse_periods
-from journeysim.calibration.retention.cohort_grid import CUMULATIVE_WORDS, CohortGrid, read_grid
-from journeysim.calibration.retention.life_tables import LifeTable
-from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
-from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.calibration.churn.cells import find_unit, name_unit, parse_age, parse_periods
+from journeysim.calibration.churn.cohort_grid import CUMULATIVE_WORDS, CohortGrid, read_grid
+from journeysim.calibration.churn.life_tables import LifeTable
+from journeysim.calibration.churn.records import ChurnRecords
+from journeysim.calibration.churn.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
+from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import format_cell, normalise_heading
 

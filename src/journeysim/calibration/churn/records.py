@@ -8,7 +8,7 @@ from datetime import date
 
 import polars as pl
 
-from journeysim.calibration.retention.life_tables import LifeTable
+from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.tables import DateOrder
 
 VALUE_KINDS = ("counts", "shares", "percent")

@@ -13,8 +13,8 @@ from typing import Literal
 import numpy as np
 import polars as pl
 
+from journeysim.calibration.churn.customer_tickets import CustomerTickets, normalise_ids
 from journeysim.calibration.estimation.likelihoods import Z_95
-from journeysim.calibration.retention.customer_tickets import CustomerTickets, normalise_ids
 from journeysim.market.customers.remembered_waits import (
     TENURE_STRATA,
     CustomerMonths,

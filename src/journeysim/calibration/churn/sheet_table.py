@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.calibration.retention.cells import (
+from journeysim.calibration.churn.cells import (
     Period,
     is_date,
     is_missing_date,
@@ -17,8 +17,8 @@ from journeysim.calibration.retention.cells import (
     name_unit,
     parse_periods,
 )
-from journeysim.calibration.retention.records import ChurnRecords, TableOptions
-from journeysim.calibration.retention.roles import COUNT_WORDS, ROLES
+from journeysim.calibration.churn.records import ChurnRecords, TableOptions
+from journeysim.calibration.churn.roles import COUNT_WORDS, ROLES
 from journeysim.errors import preview_value
 from journeysim.language import gettext_noop, join_messages, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR

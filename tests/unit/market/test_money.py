@@ -9,7 +9,7 @@ import pytest
 from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.projection.money import extrapolate_rates, smooth_perception
+from journeysim.market.money import extrapolate_rates, smooth_perception
 from journeysim.market.projection.months_ahead import OptionOutlook
 from journeysim.running.tasks import _build_alternatives
 

@@ -6,13 +6,16 @@ Runs use only compiled/churn.c and compiled/customer_moves.c. The sources are li
 from __future__ import annotations
 
 from math import exp, expm1, log, log1p
+from typing import TYPE_CHECKING
 
 from journeysim.experience import HARM_CAUSES
 from journeysim.market.customers.state import State
-from journeysim.market.dynamics.churn import BASE_REASONS, FIRST_VOLUNTARY, OPTION_REASONS
-from journeysim.market.dynamics.moves import ChurnChoiceModel
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import ChurnRules
+from journeysim.market.retention.churn import BASE_REASONS, FIRST_VOLUNTARY, OPTION_REASONS
+
+if TYPE_CHECKING:
+    from journeysim.market.dynamics.moves import ChurnChoiceModel
 
 _VOLUNTARY = BASE_REASONS[FIRST_VOLUNTARY:]
 

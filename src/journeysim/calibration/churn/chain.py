@@ -11,10 +11,10 @@ import polars as pl
 
 from journeysim.answer import estimate_customers
 from journeysim.branch import RandomStreams
-from journeysim.calibration.retention.customer_tickets import CustomerTickets
-from journeysim.calibration.retention.estimates import FittedParameter, list_sources
-from journeysim.calibration.retention.survey import MIN_ANSWERS, SurveyFit, fit_survey
-from journeysim.calibration.retention.wait_ratio import (
+from journeysim.calibration.churn.customer_tickets import CustomerTickets
+from journeysim.calibration.churn.estimates import FittedParameter, list_sources
+from journeysim.calibration.churn.survey import MIN_ANSWERS, SurveyFit, fit_survey
+from journeysim.calibration.churn.wait_ratio import (
     WaitRatio,
     follow_table_rows,
     follow_ticket_holders,
@@ -32,7 +32,7 @@ from journeysim.running.tasks import build_market_task
 from journeysim.scenario import Scenario, what_if
 
 if TYPE_CHECKING:
-    from journeysim.calibration.retention.customers import CustomerFit
+    from journeysim.calibration.churn.customers import CustomerFit
 
 _TENURE_QUANTILES = (np.arange(100) + 0.5) / 100
 _MIN_MATCHED_SHARE = 0.5

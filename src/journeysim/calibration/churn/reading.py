@@ -9,12 +9,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.calibration.retention.cells import is_date
-from journeysim.calibration.retention.cohort_tables import read_long_cohorts, read_triangle
-from journeysim.calibration.retention.customer_rows import read_customer_rows
-from journeysim.calibration.retention.period_totals import read_period_totals
-from journeysim.calibration.retention.records import ChurnRecords, TableOptions
-from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.calibration.churn.cells import is_date
+from journeysim.calibration.churn.cohort_tables import read_long_cohorts, read_triangle
+from journeysim.calibration.churn.customer_rows import read_customer_rows
+from journeysim.calibration.churn.period_totals import read_period_totals
+from journeysim.calibration.churn.records import ChurnRecords, TableOptions
+from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
 from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables import (

@@ -9,7 +9,9 @@ from tests.support.market.small_markets import behaviour_with, make_move_model, 
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import State
-from journeysim.market.dynamics.churn import (
+from journeysim.market.network.graph import Network, build_network_from_pairs
+from journeysim.market.parameters.behaviour import ChurnRules
+from journeysim.market.retention.churn import (
     BASE_REASONS,
     FIRST_VOLUNTARY,
     IS_SERVICE_REASON,
@@ -19,8 +21,6 @@ from journeysim.market.dynamics.churn import (
     compute_contagion,
     compute_hazards,
 )
-from journeysim.market.network.graph import Network, build_network_from_pairs
-from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.units import IntArray
 
 LEAVING, CHOOSING = behaviour_with().leaving, behaviour_with().choosing
