@@ -40,7 +40,7 @@ DISPLAYED = {
     (
         "docs/reference/records.md",
         "tickets:",
-    ): "tests/unit/tables/test_systems.py reads a log with such names",
+    ): "tests/unit/tables/logs/test_systems.py reads a log with such names",
     ("docs/how-to/every-month.md", ""): "tests/docs/test_month_page.py runs the monthly routine",
     ("docs/zh/every-month.md", ""): "likewise",
     (

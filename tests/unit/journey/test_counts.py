@@ -17,7 +17,7 @@ from tests.unit.journey.calendar.test_days import branch
 from journeysim.errors import InputError
 from journeysim.journey import Journey, parse_journey
 from journeysim.journey.measured import estimate_arrivals_yaml
-from journeysim.tables.count_tables import find_count_grid
+from journeysim.tables.grids.count_tables import find_count_grid
 
 MONDAY, WEDNESDAY = date(2027, 2, 1), date(2027, 2, 3)
 ROSTER = {"file": "t.csv", "day": "date", "time": "from", "count": "staff"}

@@ -22,9 +22,9 @@ from journeysim.tables import (
     normalise_name,
     read_log_files,
 )
-from journeysim.tables.cell_roles import parse_time_column
 from journeysim.tables.column_names import find_longest_word
-from journeysim.tables.log_files import LogFileReader
+from journeysim.tables.logs.cell_roles import parse_time_column
+from journeysim.tables.logs.log_files import LogFileReader
 
 STEP_LAYOUT = LogLayout(
     get_known_names("steps"),

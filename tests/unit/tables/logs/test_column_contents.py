@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 
 from journeysim.tables import check_data_file, read_tickets
-from journeysim.tables.cell_roles import are_serial_numbers
+from journeysim.tables.logs.cell_roles import are_serial_numbers
 from journeysim.tables.timestamps import parse_durations
 
 pytestmark = pytest.mark.filterwarnings("error")

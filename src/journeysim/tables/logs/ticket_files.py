@@ -14,7 +14,10 @@ import polars as pl
 
 from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, join_messages, lazy_format
-from journeysim.tables.cell_roles import (
+from journeysim.tables.column_names import CUSTOM_NAMES_FILE, load_column_answers
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.count_tables import find_count_grid
+from journeysim.tables.logs.cell_roles import (
     MAJORITY_SHARE,
     RARE_SHARE,
     are_call_legs,
@@ -25,12 +28,9 @@ from journeysim.tables.cell_roles import (
     infer_server_column,
     share_true,
 )
-from journeysim.tables.column_names import CUSTOM_NAMES_FILE, load_column_answers
-from journeysim.tables.count_tables import find_count_grid
-from journeysim.tables.faults import DataFileError
-from journeysim.tables.log_files import LogFileReader
+from journeysim.tables.logs.log_files import LogFileReader
+from journeysim.tables.logs.ticket_columns import DURATION_ROLES, TIMESTAMP_ROLES, TicketColumnMatcher
 from journeysim.tables.spreadsheets import read_sheets
-from journeysim.tables.ticket_columns import DURATION_ROLES, TIMESTAMP_ROLES, TicketColumnMatcher
 from journeysim.tables.timestamps import (
     DURATION_UNITS,
     NEARLY_ALL_SHARE,

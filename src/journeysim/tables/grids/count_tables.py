@@ -23,8 +23,9 @@ from journeysim.tables.cell_dates import (
     is_weekday_placeholder,
     parse_day_headers,
 )
-from journeysim.tables.count_columns import ChooseColumns, choose_arrival_columns
-from journeysim.tables.count_rows import (
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.count_columns import ChooseColumns, choose_arrival_columns
+from journeysim.tables.grids.count_rows import (
     DayColumnTable,
     find_afternoon_times,
     is_number,
@@ -32,7 +33,6 @@ from journeysim.tables.count_rows import (
     parse_time_cell,
     pivot_rows,
 )
-from journeysim.tables.faults import DataFileError
 from journeysim.tables.plain_text import NULL_MARKERS, format_short_list
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Sheet, format_cell, preview_rows, to_rows_and_columns

@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 import polars as pl
 
-from journeysim.tables.ticket_log import IS_LEG_COLUMN, _join_call_legs
+from journeysim.tables.logs.ticket_log import IS_LEG_COLUMN, _join_call_legs
 
 
 def test_a_call_belongs_to_the_agent_who_talked_longest_if_every_leg_is_answered(tmp_path):

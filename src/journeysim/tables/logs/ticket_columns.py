@@ -12,7 +12,13 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.tables.cell_roles import (
+from journeysim.tables.column_names import (
+    find_longest_word,
+    get_known_names,
+    infer_unit_seconds,
+    normalise_name,
+)
+from journeysim.tables.logs.cell_roles import (
     FREQUENT_SHARE,
     MAJORITY_SHARE,
     NO_SHOW,
@@ -27,13 +33,7 @@ from journeysim.tables.cell_roles import (
     parse_timestamp_columns,
     share_true,
 )
-from journeysim.tables.column_inference import infer_column_mapping, strip_unit
-from journeysim.tables.column_names import (
-    find_longest_word,
-    get_known_names,
-    infer_unit_seconds,
-    normalise_name,
-)
+from journeysim.tables.logs.column_inference import infer_column_mapping, strip_unit
 from journeysim.tables.plain_text import BLANK_MARKERS
 from journeysim.tables.timestamps import DURATION_UNITS
 

@@ -15,13 +15,6 @@ import polars as pl
 
 from journeysim.language import contains_message, gettext_noop, lazy_format
 from journeysim.tables.cell_dates import DateOrder
-from journeysim.tables.cleaning import (
-    UNREADABLE_TIME,
-    CleanRows,
-    LogCleaner,
-    drop_stray_dates,
-    fix_week_years,
-)
 from journeysim.tables.column_names import (
     find_longest_word,
     get_known_names,
@@ -29,11 +22,18 @@ from journeysim.tables.column_names import (
     normalise_name,
 )
 from journeysim.tables.faults import DataFileError
-from journeysim.tables.log_files import LogLayout, UnusableLogError, read_log_files
+from journeysim.tables.logs.cleaning import (
+    UNREADABLE_TIME,
+    CleanRows,
+    LogCleaner,
+    drop_stray_dates,
+    fix_week_years,
+)
+from journeysim.tables.logs.log_files import LogLayout, UnusableLogError, read_log_files
+from journeysim.tables.logs.ticket_columns import TIMESTAMP_ROLES
+from journeysim.tables.logs.ticket_files import IS_LEG_COLUMN, TicketFileReader
 from journeysim.tables.plain_text import format_short_list
 from journeysim.tables.rows import DataFile
-from journeysim.tables.ticket_columns import TIMESTAMP_ROLES
-from journeysim.tables.ticket_files import IS_LEG_COLUMN, TicketFileReader
 from journeysim.tables.timestamps import NEARLY_ALL_SHARE
 
 TIME_COLUMNS = ("arrived", "started", "ended", "left")

@@ -20,8 +20,8 @@ from journeysim.tables.cell_dates import (
     parse_time_range,
 )
 from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
-from journeysim.tables.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
 from journeysim.units import MINUTES_PER_DAY
 

@@ -17,15 +17,15 @@ from typing import TypeVar
 import numpy as np
 import polars as pl
 
-from journeysim.tables.cell_roles import (
+from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
+from journeysim.tables.limits import MAX_COLUMNS_COMPARED, choose_likeliest_columns
+from journeysim.tables.logs.cell_roles import (
     MIN_TIME_OF_DAY_H,
     find_categorical_columns,
     infer_content_kinds,
     parse_time_column,
     share_true,
 )
-from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
-from journeysim.tables.limits import MAX_COLUMNS_COMPARED, choose_likeliest_columns
 from journeysim.tables.timestamps import DURATION_UNITS, parse_durations
 from journeysim.units import FloatArray, IntArray
 

@@ -26,11 +26,11 @@ from journeysim.tables.cell_dates import (
     parse_title_month,
     parse_weekday,
 )
-from journeysim.tables.count_columns import choose_staff_column
-from journeysim.tables.count_rows import NOON_MIN, is_number
-from journeysim.tables.count_tables import CountGrid, RosterRow, find_count_grid
 from journeysim.tables.faults import DataFileError
-from journeysim.tables.roster_teams import find_row_teams
+from journeysim.tables.grids.count_columns import choose_staff_column
+from journeysim.tables.grids.count_rows import NOON_MIN, is_number
+from journeysim.tables.grids.count_tables import CountGrid, RosterRow, find_count_grid
+from journeysim.tables.grids.roster_teams import find_row_teams
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Cell, Sheet, format_cell, preview_rows, to_rows_and_columns
 from journeysim.units import MINUTES_PER_DAY

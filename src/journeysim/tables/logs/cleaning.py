@@ -10,7 +10,7 @@ import polars as pl
 
 from journeysim.language import lazy_format
 from journeysim.tables.faults import DataFileError
-from journeysim.tables.log_files import LogRows, LogSources
+from journeysim.tables.logs.log_files import LogRows, LogSources
 
 STRAY_GAP_DAYS = 31
 """A few rows that are more than this many days from all others are attributed to a wrong clock."""

@@ -13,7 +13,6 @@ from typing import Any
 import polars as pl
 
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables.cleaning import QualityFinding
 from journeysim.tables.column_names import (
     load_custom_names,
     match_columns_by_name,
@@ -23,9 +22,10 @@ from journeysim.tables.column_names import (
 from journeysim.tables.date_pieces import complete_dates
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.limits import MAX_ROWS
-from journeysim.tables.log_files import LogLayout, UnusableLogError
+from journeysim.tables.logs.cleaning import QualityFinding
+from journeysim.tables.logs.log_files import LogLayout, UnusableLogError
+from journeysim.tables.logs.ticket_columns import TIMESTAMP_ROLES, TicketColumnMatcher
 from journeysim.tables.rows import DataFile, load_table
-from journeysim.tables.ticket_columns import TIMESTAMP_ROLES, TicketColumnMatcher
 
 CLOSURE_THRESHOLD = timedelta(weeks=2)
 """A branch counts as closed if it has no records for this long while other branches do."""

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from xlsxwriter import Workbook
 
-from journeysim.tables.count_tables import find_count_grid, find_typical_span
+from journeysim.tables.grids.count_tables import find_count_grid, find_typical_span
 from journeysim.tables.spreadsheets import DataFileError, read_sheets
 
 
