@@ -16,10 +16,10 @@ from typing import Any
 
 import journeysim
 from journeysim.branch import list_open_days
-from journeysim.demo.lesson_page import PageDocument, build_map_data
-from journeysim.demo.playback import pack_days, simulate_playback_day
 from journeysim.journey import load_journey
 from journeysim.market.parameters.presets import default_behaviour
+from journeysim.teach.lesson_page import PageDocument, build_map_data
+from journeysim.teach.playback import pack_days, simulate_playback_day
 
 FRAME_TARGET_MS = 8
 CITY = Path(__file__).parents[1] / "journeys" / "city-branch.yaml"

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 from unittest import mock
 
 import pytest
@@ -89,3 +90,29 @@ def chromium(browser: str, tmp_path: Path) -> Callable[..., str]:
         return subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout
 
     return call
+
+
+@pytest.fixture(scope="module")
+def opened(browser: str) -> Iterator[Callable[..., Any]]:
+    """Yield a function that opens each page in a new context of one shared browser."""
+    from tests.support.pages.trainer_page import ready
+
+    api = pytest.importorskip("playwright.sync_api")
+    with api.sync_playwright() as driver:
+        chromium = driver.chromium.launch(executable_path=browser, args=list(BROWSER_FLAGS[1:]))
+
+        def open_page(
+            address: str, width: int = 1280, height: int = 720, *, is_ours: bool = True, **settings: Any
+        ) -> Any:
+            page = chromium.new_context(viewport={"width": width, "height": height}, **settings).new_page()
+            page.said, page.asked = [], []
+            page.on("console", lambda message: page.said.append(message.text))
+            page.on("pageerror", lambda error: page.said.append(str(error)))
+            page.on("request", lambda request: page.asked.append(request.url))
+            page.goto(address)
+            if is_ours:
+                ready(page)
+            return page
+
+        yield open_page
+        chromium.close()

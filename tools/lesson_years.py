@@ -9,10 +9,10 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from journeysim.demo import FIRST_LESSON, load_lessons
-from journeysim.demo.lunch import LunchGame
-from journeysim.demo.year_projection import SAVED_YEARS_FILE, project_years, write_saved_years
-from journeysim.demo.year_screen import build_year_data
+from journeysim.teach import FIRST_LESSON, load_lessons
+from journeysim.teach.lunch import LunchGame
+from journeysim.teach.year_projection import SAVED_YEARS_FILE, project_years, write_saved_years
+from journeysim.teach.year_screen import build_year_data
 
 FIRST = Path(__file__).resolve().parent.parent / FIRST_LESSON
 

@@ -26,14 +26,15 @@ from playwright.sync_api import FloatRect, Page, sync_playwright
 
 from journeysim.answer.finished_run import run
 from journeysim.cli.printed_answer import format_answer
-from journeysim.demo import FIRST_LESSON, LessonPage, PageServer, add_translations, load_lessons
-from journeysim.demo.explore import LivePage
-from journeysim.exploration import Explorer
+from journeysim.explore import Explorer
+from journeysim.explore.live import LivePage
 from journeysim.journey import load_journey
 from journeysim.language import use_language
+from journeysim.pages.server import PageServer
 from journeysim.report import quiet_style, wait_by_time, write_report
 from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.teach import FIRST_LESSON, LessonPage, add_translations, load_lessons
 
 ROOT = Path(__file__).resolve().parent.parent
 PICTURES = ROOT / "docs" / "pictures"

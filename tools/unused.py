@@ -26,7 +26,7 @@ PAGES = ("README.md", "docs/reference/cli.md", "docs/how-to/roster.md", "docs/ho
 TESTS = (
     *(f"tests/docs/test_blocks.py::test_blocks_of_a_page_run_in_order[{page}]" for page in PAGES),
     "tests/cli/test_bank.py::test_refit_writes_a_map_per_branch_and_preserves_user_edits",
-    "tests/cli/test_demo.py",
+    "tests/cli/test_teach.py",
 )
 """Tests to trace. The last two cover `teach` and `review`, which no page runs."""
 MAX_TRACED_CALLS = 30

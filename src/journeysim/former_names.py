@@ -133,23 +133,29 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "were_booked": "branch:is_booked_visit",
     },
     "demo": {
-        "Begin": "demo:ProgressFactory",
-        "ShownDay": "demo:PlaybackDay",
-        "USUAL_PORT": "demo:DEFAULT_PORT",
-        "doubts": "demo:find_lesson_warnings",
-        "in_language": "demo:find_translated_file",
-        "lesson_after": "demo:find_next_lesson",
-        "lesson_from": "demo:parse_lesson",
-        "lesson_numbers": "demo:simulate_lesson",
-        "lesson_schema": "demo:build_lesson_schema",
-        "lessons_in": "demo:load_lessons",
-        "pack": "demo:pack_days",
-        "ratio_text": "demo:format_ratio",
-        "shown_day": "demo:simulate_playback_day",
-        "untold": "demo:ignore_progress",
-        "verdict": "demo:describe_lesson_verdict",
-        "with_numbers": "demo:fill_placeholders",
-        "with_translations": "demo:add_translations",
+        "FIRST_LESSON": "teach:FIRST_LESSON",
+        "Lesson": "teach:Lesson",
+        "LessonPage": "teach:LessonPage",
+        "is_lesson": "teach:is_lesson",
+        "load_lesson": "teach:load_lesson",
+        "PageServer": "pages.server:PageServer",
+        "Begin": "teach:ProgressFactory",
+        "ShownDay": "teach:PlaybackDay",
+        "USUAL_PORT": "pages.server:DEFAULT_PORT",
+        "doubts": "teach:find_lesson_warnings",
+        "in_language": "teach:find_translated_file",
+        "lesson_after": "teach:find_next_lesson",
+        "lesson_from": "teach:parse_lesson",
+        "lesson_numbers": "teach:simulate_lesson",
+        "lesson_schema": "teach:build_lesson_schema",
+        "lessons_in": "teach:load_lessons",
+        "pack": "teach:pack_days",
+        "ratio_text": "teach:format_ratio",
+        "shown_day": "teach:simulate_playback_day",
+        "untold": "teach:ignore_progress",
+        "verdict": "teach:describe_lesson_verdict",
+        "with_numbers": "teach:fill_placeholders",
+        "with_translations": "teach:add_translations",
     },
     "experience": {
         "CAUSES": "experience:HARM_CAUSES",
@@ -171,6 +177,11 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "open_run": "answer:open_run",
         "run": "answer:run",
         "what_if": "scenario:what_if",
+    },
+    "exploration": {
+        "Explorer": "explore:Explorer",
+        "results": "explore.results",
+        "sliders": "explore.sliders",
     },
     "journey": {
         "EVERY_WEEKDAY": "journey:WEEKDAY_PLURALS",
@@ -480,7 +491,7 @@ class FormerModuleFinder:
             sys.modules[name] = importlib.import_module(_PREFIX + moved)
         else:
             names = list(FORMER_NAMES[name.removeprefix(_PREFIX)])
-            vars(module).update(__all__=names, __getattr__=forward_former_names(name))
+            vars(module).update(__all__=names, __path__=[], __getattr__=forward_former_names(name))
 
 
 def _find_moved_module(fullname: str) -> str | None:

@@ -25,6 +25,9 @@ GUIDE_IMPORTS = [
     "from journeysim.branch.formulas import erlang_a, erlang_c",
     "from journeysim.experience import condition_factor, encounter_score, perceived_wait_min, wait_score",
     "from journeysim.experiment import Execution, Run, Scenario, load_scenario, open_run, run, what_if",
+    "from journeysim.answer.traces import Traces",
+    "from journeysim.exploration import Explorer",
+    "from journeysim.exploration.sliders import Slider; import journeysim.exploration.results",
     "from journeysim.market import default_behaviour",
     "from journeysim.market.market_metrics import reproduction",
     "from journeysim.market.network import scale_free, small_world",
@@ -43,7 +46,7 @@ def test_released_exports_are_importable_and_only_renamed_ones_warn(package):
         with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always")
             assert not inspect.ismodule(getattr(module, name)) or name == "market_loops", name
-        is_renamed = name in FORMER_NAMES.get(package, {})
+        is_renamed = not FORMER_NAMES.get(package, {}).get(name, f":{name}").endswith(f":{name}")
         assert [each.category for each in caught] == [DeprecationWarning] * is_renamed, name
 
 

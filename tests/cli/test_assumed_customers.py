@@ -7,8 +7,8 @@ import io
 from tests.support.commands import journeysim
 
 from journeysim import load_journey, load_scenario, what_if
-from journeysim.demo.generated_lessons import build_game_lesson
-from journeysim.exploration.scenarios import load_baseline
+from journeysim.explore.scenarios import load_baseline
+from journeysim.teach.generated_lessons import build_game_lesson
 
 
 def count_customers(scenario):

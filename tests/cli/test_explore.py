@@ -14,7 +14,7 @@ from tests.support.pages.explore_page import NO_MARKET_MAP, TINY_MAP
 from tests.support.pages.small_lesson import SMALL_LESSON
 
 from journeysim.cli.explore_command import prepare_linked_page
-from journeysim.demo import PageServer
+from journeysim.pages.server import PageServer
 
 
 def read_page_data(html):

@@ -21,11 +21,11 @@ from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
 
 from journeysim import examples
-from journeysim.demo import parse_lesson
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey, parse_document, parse_journey
 from journeysim.scenario.scenario import ScenarioFile
 from journeysim.scenario.scenario_loader import ALL_BRANCHES, parse_scenario
+from journeysim.teach import parse_lesson
 
 PAGES = {page.relative_to(ROOT).as_posix(): blocks(page) for page in pages()}
 ALL_BLOCKS = [block for page in PAGES.values() for block in page]

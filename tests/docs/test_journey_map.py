@@ -12,7 +12,6 @@ from tools.reference import PAGES, render_lesson_reference, render_pages, render
 
 from journeysim.branch import OUTCOMES
 from journeysim.calibration.maps.bank_folder import BankSettings
-from journeysim.demo.lesson import build_lesson_schema
 from journeysim.errors import InputError
 from journeysim.journey import (
     Distribution,
@@ -22,6 +21,7 @@ from journeysim.journey import (
     parse_journey,
     to_current_path,
 )
+from journeysim.teach.lesson import build_lesson_schema
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
 KEYS = PAGES["journey"].read_text(encoding="utf-8")

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from tests.support.commands import journeysim
 
-from journeysim.demo import build_lesson_schema
 from journeysim.journey import build_journey_schema, respell_text
 from journeysim.market import build_behaviour_schema
 from journeysim.scenario import build_scenario_schema
+from journeysim.teach import build_lesson_schema
 
 ROOT = Path(__file__).parents[2]
 FORMER_NAME = re.compile(

@@ -73,11 +73,11 @@ CONSTANTS = {
         "branch.engines.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE",
         1,
     ),
-    "Open days of a case shown": "demo.lesson_numbers._MAX_CASE_DAYS",
+    "Open days of a case shown": "teach.lesson_numbers._MAX_CASE_DAYS",
     "Processes (`--jobs`)": "cli.commands.JobsOption",
     "Numbers typed in answer to `new`": "cli.starter_map._MAX_ANSWER",
-    "Offline `explore` page, kB": ("demo.explore.offline.MAX_OFFLINE_BYTES", 1000),
-    "Slider settings in that page": "demo.explore.offline._MAX_SETTINGS",
+    "Offline `explore` page, kB": ("explore.offline.MAX_OFFLINE_BYTES", 1000),
+    "Slider settings in that page": "explore.offline._MAX_SETTINGS",
     "Steps on a slide": "report.drawing.slide.content.MAX_STEPS",
     "Visits in a drawing": "report.drawing.sample._MAX_VISITS",
     "Types in a fitted calling ratio": "calibration.estimation.calling_ratio._MAX_TYPES",
@@ -112,7 +112,7 @@ def limit_in_code(entry):
 
 def keys_of_all_files(base=BaseModel):
     """Yield every key of maps, scenarios, behaviours and lessons, with its type."""
-    importlib.import_module("journeysim.demo")
+    importlib.import_module("journeysim.teach")
     for model in base.__subclasses__():
         if model.__module__.startswith("journeysim."):
             model.model_rebuild()

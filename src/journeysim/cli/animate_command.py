@@ -32,13 +32,13 @@ def animate(
     lang: LanguageOption = None,
 ) -> None:
     """Show the animation of a run in the browser, or save it as a web page."""
+    from journeysim.animation import animate as animate_run, check_names
     from journeysim.answer import Run, open_run, run_scenario
     from journeysim.cli.terminal import choose_run_folder, print_notes, progress_bar, read_scenario
     from journeysim.cli.web_pages import bind_server, save_page, serve_in_browser
-    from journeysim.demo import PageServer
-    from journeysim.demo.animation import animate as animate_run, check_names
     from journeysim.errors import InputError
     from journeysim.files import check_writable_file
+    from journeysim.pages.server import PageServer
     from journeysim.running import Execution
 
     if file is not None:

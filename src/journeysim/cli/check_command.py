@@ -197,8 +197,8 @@ def _check_lesson(file: Path) -> _ValidFile | None:
 
     The check simulates typical days. Return None if the file is not a lesson.
     """
-    from journeysim.demo import describe_lesson_verdict, find_lesson_warnings, is_lesson, parse_lesson
     from journeysim.journey import read_leniently
+    from journeysim.teach import describe_lesson_verdict, find_lesson_warnings, is_lesson, parse_lesson
 
     document, problems = read_leniently(file)
     if not is_lesson(document):

@@ -12,8 +12,8 @@ from journeysim.cli.guard import choose_language, format_warnings, print_stderr
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
 
 if TYPE_CHECKING:
-    from journeysim.demo.explore import LivePage
-    from journeysim.exploration import Explorer
+    from journeysim.explore import Explorer
+    from journeysim.explore.live import LivePage
 
 DEFAULT_MAP = "city-branch"
 """The example that the what-if page shows if the user names no file."""
@@ -63,10 +63,10 @@ def explore(
     """Open or save a web page on which sliders change a branch and show the effect on its customers."""
     from journeysim.cli.terminal import print_notes, warn_unused_variants
     from journeysim.cli.web_pages import bind_server, serve_in_browser
-    from journeysim.demo import PageServer
-    from journeysim.demo.explore import LivePage
-    from journeysim.exploration import Explorer
+    from journeysim.explore import Explorer
+    from journeysim.explore.live import LivePage
     from journeysim.files import check_writable_file
+    from journeysim.pages.server import PageServer
 
     if file is not None:
         check_writable_file(file)
@@ -96,12 +96,12 @@ def prepare_linked_page(what: Path | None, language: Language) -> LivePage:
 
     The page shows the journey map or scenario ``what``. For a lesson or no file, it shows the city branch.
     """
-    from journeysim.demo import is_lesson
-    from journeysim.demo.explore import LivePage
+    from journeysim.explore.live import LivePage
+    from journeysim.teach import is_lesson
 
     def create_explorer() -> Explorer:
         from journeysim.examples import resolve_file
-        from journeysim.exploration import Explorer
+        from journeysim.explore import Explorer
         from journeysim.journey import read_leniently
 
         file = what and resolve_file(what, "lessons")
@@ -114,7 +114,7 @@ def _write_page(explorer: Explorer, file: Path, language: Language | None) -> No
     """Write an offline what-if web page, showing progress bars while its results are simulated."""
     from journeysim.cli.terminal import progress_bar
     from journeysim.cli.web_pages import save_page
-    from journeysim.demo.explore import build_offline_page
+    from journeysim.explore.offline import build_offline_page
 
     with progress_bar(_("Warming up the market")) as watchers:
         explorer.warm_up(watchers.replications)

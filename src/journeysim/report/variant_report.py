@@ -13,7 +13,8 @@ from journeysim.answer import VariantComparison, recommend_option
 from journeysim.journey import to_current_data
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
-from journeysim.report.page_sections import fit_table_to_page, load_template, typeset_minus_signs
+from journeysim.pages.templates import load_template
+from journeysim.report.page_sections import fit_table_to_page, typeset_minus_signs
 
 _MAX_VALUE_LENGTH = 120
 
@@ -35,7 +36,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
                 "answer": typeset_minus_signs(join_sentences(recommend_option(run, "page").sentences)),
             }
         )
-    page = load_template("variants.html.j2").render(
+    page = load_template("report/variants.html.j2").render(
         _=_,
         language=get_language(),
         title=translate_name(comparison.name),

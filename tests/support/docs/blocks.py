@@ -56,7 +56,7 @@ NOT_RUN = {
     "pip install .": "it would change the test environment",
     "pip install '.[notebooks]'": "likewise",
     "jupyter lab": "it opens a browser; tests/docs/test_notebooks.py runs every notebook",
-    "journeysim teach": "it opens a browser; tests/cli/test_demo.py runs it without one",
+    "journeysim teach": "it opens a browser; tests/cli/test_teach.py runs it without one",
     "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
     "journeysim animate clear-the-backlog": "it opens a browser; test_animation.py runs it without one",
     "journeysim fit-churn customers.csv --tickets": (

@@ -7,9 +7,9 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from journeysim.demo import PageServer
-from journeysim.demo.explore import LivePage
-from journeysim.exploration import Explorer
+from journeysim.explore import Explorer
+from journeysim.explore.live import LivePage
+from journeysim.pages.server import PageServer
 
 TINY_MAP = """\
 journey: Corner branch

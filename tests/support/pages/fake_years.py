@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from journeysim.demo import lesson_page
-from journeysim.demo.year_projection import YearProjection
 from journeysim.market.retention.churn import BASE_REASONS
+from journeysim.teach import lesson_page
+from journeysim.teach.year_projection import YearProjection
 
 
 def make_year(gain: float = -396, margin: float = 50) -> YearProjection:

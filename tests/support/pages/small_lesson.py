@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from textwrap import indent
 
-from journeysim.demo import Lesson, parse_lesson
 from journeysim.journey import parse_leniently
+from journeysim.teach import Lesson, parse_lesson
 from tests.support.small_branch import SMALL_MAP
 
 _PATIENT = "regular: {share: 1}", "regular: {share: 1, patience: {exponential: {mean: 10 min}}}"

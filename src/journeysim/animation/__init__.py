@@ -1,0 +1,11 @@
+"""The animation of a journey: simulated customers who move along the picture that ``draw --persona`` shows.
+
+- ``people``: the cases of the run's record as stays in the picture's columns, packed for the page.
+- ``sample``: the choice of a day or period that agrees with the run's averages.
+- ``scene``: the picture as SVG, with its geometry.
+- ``document`` and ``page/``: the page's data and controls. Lessons share its scripts.
+"""
+
+from journeysim.animation.document import animate, build_animation, check_names
+
+__all__ = ["animate", "build_animation", "check_names"]

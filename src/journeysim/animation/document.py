@@ -1,0 +1,246 @@
+"""The data of an animation, its page, and its display in a notebook."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime, time, timedelta
+from html import escape
+from pathlib import Path
+from typing import Any, cast
+
+import polars as pl
+
+from journeysim.animation.people import (
+    build_record,
+    choose_featured,
+    count_exits,
+    number_customers,
+    pack_people,
+)
+from journeysim.animation.sample import Average, Sample, choose_sample
+from journeysim.animation.scene import find_main_wait, lay_out_scene
+from journeysim.answer import Run, recommend_option
+from journeysim.errors import InputError, suggest_name
+from journeysim.experience import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
+from journeysim.files import check_writable_file, write_atomically
+from journeysim.language import Language, _, get_language, join_sentences, lazy_format, use_language
+from journeysim.pages.assembly import assemble_page
+from journeysim.report.drawing import build_slide, choose_options
+from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
+from journeysim.report.drawing.sample import describe_replay
+from journeysim.report.drawing.saved_steps import WITHDRAWN
+from journeysim.report.drawing.slide import Band, SlideContent
+from journeysim.report.drawing.slide.content import classify_cause
+from journeysim.scenario import Scenario
+from journeysim.tones import TONES
+
+PAGE_FOLDER = Path(__file__).parent / "page"
+_MAX_PLAYBACK_S, _MAX_DAY_S = 100, 2.0
+"""The longest playback, and the longest time that a day of a long journey takes in it."""
+_MIN_SHARED = 0.98
+"""The share of the cases that two options must have in common to count as having the same customers."""
+_TOTALS = {"finished": "finished", "gave_up": "gave_up", "bad": "dissatisfied"}
+"""The running totals, with the names of their averages in a `Band`."""
+
+
+@dataclass(frozen=True)
+class Animation:
+    """A self-contained web page on which simulated customers move through their journey.
+
+    A notebook shows it as the result of a cell.
+
+    Attributes
+    ----------
+    headline : the finding, averaged over the whole run.
+    html : the page.
+    """
+
+    headline: str
+    html: str = field(repr=False)
+
+    def save(self, file: str | Path) -> Path:
+        """Write the page to an HTML file, and return its path."""
+        check_writable_file(Path(file))
+        write_atomically(Path(file), self.html.encode())
+        return Path(file)
+
+    def _repr_html_(self) -> str:
+        style = "width:100%;aspect-ratio:16/9;min-height:420px;border:0"
+        attributes = (
+            f'title="{escape(self.headline)}" style="{style}" sandbox="allow-scripts" allowfullscreen'
+        )
+        return f'<iframe {attributes} srcdoc="{escape(self.html)}"></iframe>'
+
+
+def animate(
+    run: Run, option: str | None = None, *, need: str | None = None, language: Language | None = None
+) -> Animation:
+    """Animate the customers of a run, with the baseline above an option.
+
+    The page shows one day or, for journeys of several visits, one replication or a part of it. That sample is
+    the one most like the run's averages, and never contradicts a clear difference between them.
+
+    Parameters
+    ----------
+    run : a finished run, some of whose replications are simulated again.
+    option : the option below the baseline. The default is the one that the answer names, or else the first.
+        The baseline's name shows it alone.
+    need : the need to follow. The default is the one that the answer names, or else the commonest.
+    language : language of the page. The default is the map's language.
+
+    Raises
+    ------
+    InputError
+        If the run has no such option or need, or no sample agrees with its averages.
+    TypeError
+        If ``run`` is not a run.
+
+    Examples
+    --------
+    >>> import journeysim
+    >>> options = {"Today": {}, "Five tellers": {"staff.tellers.count": 5}}
+    >>> result = journeysim.run("city-branch", options=options, days=1, replications=2)
+    >>> journeysim.animate(result).save("tellers.html").name
+    'tellers.html'
+    """
+    if not isinstance(given := cast("object", run), Run):
+        raise TypeError(f"run: the result of journeysim.run is required, found {type(given).__name__}")
+    check_names(run.scenario, option, need)
+    baseline = run.scenario.baseline
+    if option is None:
+        others = [name for name in run if name != baseline]
+        subject = recommend_option(run, "page").subject
+        option = subject if subject in others else next(iter(others), None)
+    with use_language(run.scenario.spoken(language)):
+        data = build_animation(
+            run, build_slide(run, compare=None if option == baseline else option, need=need)
+        )
+        html = assemble_page(
+            [PAGE_FOLDER],
+            "animation.html",
+            ["player.css", "animation.css"],
+            ["crowd.js", "player.js", "animation.js"],
+            {"animation": data, "language": str(get_language())},
+            [get_language()],
+        )
+    return Animation(data["headline"], html)
+
+
+def check_names(scenario: Scenario, option: str | None, need: str | None) -> None:
+    """Raise `InputError` if a scenario has no such option or need."""
+    choose_options(scenario, option, None)
+    if need not in (None, *(needs := [*scenario.baseline_option.journey.needs])):
+        hint = suggest_name(str(need), needs) or lazy_format("for example {}", needs[0])
+        raise InputError.at("need", "a need of the map is required", str(need), hint)
+
+
+def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
+    """Return the data that ``player.js`` needs to animate a slide, in the current language."""
+    tallies = content.figures.tallies
+    sample = choose_sample([build_record(content, each) for each in tallies], _list_averages(content))
+    if sample is None:
+        problem = "no simulated period agrees with all the clear averages, so an animation would mislead"
+        raise InputError.at(run.scenario.name, problem, hint="simulate more days, or use journeysim draw")
+    cases = pl.concat(each.cases for each in sample.records)
+    origin, end = _find_span(sample, cases)
+    causes: list[str] = cases["cause"].drop_nulls().unique().sort().to_list()
+    customers, is_main = number_customers(sample.records), pl.col("column").is_in([find_main_wait(content)])
+    waited_min = max(float(each.stays.filter(is_main)["minutes"].sum()) for each in sample.records)
+    scene = lay_out_scene(
+        content, timedelta(minutes=waited_min) / (end - origin), count_exits(content, sample.records)
+    )
+    shown = _describe_sample(run, sample)
+    return scene | {
+        "context": " · ".join(filter(None, [content.context, content.money])),
+        "headline": _("On average, {finding}").format(finding=content.headline),
+        "shown": shown,
+        "note": join_sentences([shown, *_describe_basis(sample), *describe_replay(run)]),
+        "is_long": sample.is_long,
+        # the clock at time 0; the seconds shown, recorded and needed to play
+        "start": origin.isoformat(),
+        "length": (end - origin).total_seconds(),
+        "record_end": (cases.select(pl.max_horizontal("start", "end").max()).item() - origin).total_seconds(),
+        "seconds": min(_MAX_PLAYBACK_S, sample.days * _MAX_DAY_S if sample.is_long else math.inf),
+        "thresholds": [round(100 * each) for each in (SATISFIED_THRESHOLD, PROMOTER_THRESHOLD)],
+        "endings": [_describe_ending(content, cause) for cause in causes],
+        "featured": choose_featured(sample.records, customers),
+        "bands": [
+            geometry
+            | {"title": band.title, "averages": _describe_averages(band)}
+            | {"people": pack_people(record, customers, causes, origin)}
+            for band, geometry, record in zip(content.bands, scene["bands"], sample.records, strict=True)
+        ],
+    }
+
+
+def _list_averages(content: SlideContent) -> dict[str, Average]:
+    """Return the averages that the page shows, with the keys that `choose_sample` takes."""
+    values: dict[str, Sequence[ShownValue]] = {
+        key: [band.totals[name] for band in content.bands] for key, name in _TOTALS.items()
+    }
+    for number, column in enumerate(content.columns):
+        key = "duration" if column.kind == "end" else str(number)
+        values[key] = [band.cells[number].duration_min for band in content.bands]
+    return {key: Average([each.value for each in its], bool(its[-1].judge())) for key, its in values.items()}
+
+
+def _find_span(sample: Sample, cases: pl.DataFrame) -> tuple[datetime, datetime]:
+    """Return the start and end of the playback. That of a day leaves out the hours without customers."""
+    start = datetime.combine(sample.first_day, time())
+    end = start + timedelta(sample.days)
+    if sample.is_long:
+        return start, end
+    times = pl.concat([cases["start"], cases["end"]]).drop_nulls()
+    times = times.filter(times.is_between(start, end, "left"))
+    first, last = times.dt.truncate("30m").min(), times.dt.truncate("30m").max()
+    return cast(datetime, first), cast(datetime, last) + timedelta(minutes=30)
+
+
+def _describe_averages(band: Band) -> dict[str, dict[str, Any]]:
+    """Return the average of each running total, with the tone of a clear change."""
+    totals = {key: band.totals[name] for key, name in _TOTALS.items()}
+    bad = totals["bad"]
+    totals["good"] = replace(
+        bad, value=1 - bad.value, before=1 - bad.before, text=format_per_hundred(1 - bad.value)
+    )
+    tones = {tone: name for name, tone in TONES.items()}
+    return {
+        key: {
+            "value": 0 if math.isnan(each.value) else each.value,
+            "text": each.text if math.isnan(each.value) else f"{each.text}%",
+            "tone": tones[tone] if (tone := each.judge(more_is_better=key in ("finished", "good"))) else "",
+        }
+        for key, each in totals.items()
+    }
+
+
+def _describe_ending(content: SlideContent, cause: str) -> dict[str, str]:
+    kind, label = classify_cause(cause, content.figures.tallies[0])
+    titles = {
+        "finished": content.columns[-1].title,
+        "gave_up": _("withdrew") if cause == WITHDRAWN else _("gave up"),
+    }
+    return {"kind": kind, "title": format_heading(titles.get(kind, label))}
+
+
+def _describe_sample(run: Run, sample: Sample) -> str:
+    text = _("Shown: {first} in simulation {number} of {count}.")
+    if sample.is_long:
+        text = _("Shown: {first} to {last} in simulation {number} of {count}.")
+    last = sample.first_day + timedelta(sample.days - 1)
+    numbers = {"number": sample.replication + 1, "count": run.scenario.replications}
+    sentences = [text.format(first=sample.first_day, last=last, **numbers)]
+    if sample.one_in > 1:
+        sentences.append(_("Only one customer in {n} is drawn and counted.").format(n=sample.one_in))
+    return join_sentences(sentences)
+
+
+def _describe_basis(sample: Sample) -> list[str]:
+    sentences = [_("It was chosen to be close to the averages of all simulations.")]
+    if len(sample.records) > 1:
+        first, last = ({*each.cases.filter("is_whole")["case_id"]} for each in sample.records)
+        if len(first & last) >= _MIN_SHARED * len(first | last):
+            sentences.append(_("Both options have the same customers."))
+    return sentences

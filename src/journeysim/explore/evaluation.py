@@ -1,0 +1,112 @@
+"""The stages of one what-if, from the preview of the branch to the final figures."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from journeysim.branch import Metric
+from journeysim.explore.estimates import (
+    MarketEstimator,
+    average_what_if,
+    build_branch_figures,
+    shift_metrics,
+)
+from journeysim.explore.pool import WarmPool
+from journeysim.explore.preview import Preview, summarise_replications
+from journeysim.explore.replications import Measurement
+from journeysim.explore.results import OptionFigures, Snapshot
+from journeysim.explore.verdict import judge_what_if
+from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.running.tasks import build_branch_tasks
+from journeysim.scenario import Scenario
+from journeysim.scenario.options import count_our_customers
+
+_MIN_REPLICATIONS = 2
+"""Replications for a first estimate of the year. A single one depends too much on its parameter sample."""
+
+
+@dataclass(frozen=True)
+class Evaluation:
+    """The simulation of one what-if option, from a quick preview to the final results.
+
+    The branch has already been previewed, and the replications remain to be simulated.
+    """
+
+    first: Snapshot  # the figures of the two previews
+    today: Preview
+    what_if: Preview
+    sketch: Scenario  # the previewed scenario; see `Baseline.sketch_scenario`
+    load_scenario: Callable[[], Scenario]  # returns the complete scenario, which takes longer
+    checkpoint: Checkpoint
+
+    def simulate_branch(self) -> Snapshot:
+        """Simulate a what-if option at one branch, without word of mouth or churn.
+
+        All replications are simulated, and the final results are returned.
+        """
+        scenario = self.load_scenario()
+        by_option: list[list[Sequence[Metric]]] = [[] for _ in scenario.options]
+        for task, replications in zip(build_branch_tasks(scenario), by_option, strict=True):
+            for replication in range(scenario.replications):
+                self.checkpoint()
+                replications.append(task.run_replication(replication)[0].metrics)
+        today = summarise_replications(by_option[0], scenario.baseline_option)
+        what_if = average_what_if(by_option[-1], scenario)
+        return replace(
+            self.first,
+            final=True,
+            replications_done=scenario.replications,
+            today=OptionFigures(build_branch_figures(today, self.today, scenario)),
+            what_if=OptionFigures(build_branch_figures(what_if, self.what_if, scenario)),
+            judgement=judge_what_if(scenario, by_option) if by_option[1:] else None,
+        )
+
+    def simulate_market(self, pool: WarmPool) -> Iterator[Snapshot]:
+        """Simulate a what-if option in a customer market, and yield interim and final results.
+
+        The first results report the progress of the warm-up. The others follow as replications finish.
+        """
+        for done in pool.follow_warm_up(self.checkpoint):
+            yield replace(self.first, warm_up=done / pool.steps)
+        market, warm_up = self.sketch.baseline_option.market, pool.warm_up
+        assert market is not None
+        assert warm_up is not None
+        estimator = MarketEstimator(warm_up, count_our_customers(market), self.sketch.worlds)
+        metrics = summarise_replications([each.rows for each in estimator.today], self.today.option)
+        figures, no_effect = estimator.estimate(estimator.today, warm_up.town)
+        today = OptionFigures(build_branch_figures(metrics, self.today, self.sketch), figures)
+        warm = replace(self.first, warm_up=1.0, today=today)
+        if len(self.sketch.options) == 1:
+            yield replace(
+                warm, final=True, replications_done=warm.replications, what_if=today, effect=no_effect
+            )
+            return
+        shifted = shift_metrics(metrics, self.today, self.what_if)
+        warm = replace(warm, what_if=OptionFigures(build_branch_figures(shifted, self.what_if, self.sketch)))
+        yield warm
+        yield from self._estimate_year(warm, pool, estimator)
+
+    def _estimate_year(
+        self, warm: Snapshot, pool: WarmPool, estimator: MarketEstimator
+    ) -> Iterator[Snapshot]:
+        """Simulate a what-if option for a year, yielding updated estimates as replications finish."""
+        self.checkpoint()
+        scenario, branch, town = self.load_scenario(), warm.what_if.branch, None
+        finished: list[Measurement] = []
+        for measurement in pool.measure(scenario, self.checkpoint):
+            # A fixed order makes the sums, and so the final figures, independent of which worker is faster.
+            finished = sorted([*finished, measurement], key=lambda each: each.replication)
+            town = town or measurement.town
+            is_final = len(finished) == warm.replications
+            if town is None or not (is_final or len(finished) >= _MIN_REPLICATIONS):
+                continue
+            if is_final:
+                rows = [[each.rows for each in option] for option in (estimator.today, finished)]
+                branch = build_branch_figures(average_what_if(rows[1], scenario), self.what_if, scenario)
+                warm = replace(warm, judgement=judge_what_if(scenario, rows))
+            figures, effect = estimator.estimate(finished, town)
+            what_if = OptionFigures(branch, figures)
+            yield replace(
+                warm, final=is_final, replications_done=len(finished), what_if=what_if, effect=effect
+            )

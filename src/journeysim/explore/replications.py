@@ -1,0 +1,156 @@
+"""The warmed-up replications of a market that one worker keeps, within a memory budget.
+
+A task holds today as its first option and a what-if as its last. All tasks have the same first option.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+
+from journeysim.branch import Metric, RandomStreams
+from journeysim.explore.memory import CacheSweeper, count_stored_bytes
+from journeysim.explore.preview import select_overall
+from journeysim.explore.results import Town
+from journeysim.explore.town import build_town, choose_neighbourhood
+from journeysim.market import (
+    MONTHS_PER_YEAR,
+    MarketOption,
+    Projection,
+    apply_parameter_sample,
+    compute_discount_factors,
+)
+from journeysim.market.projection.long_horizon import compute_metrics_with_long_npv, extend_horizon
+from journeysim.market.projection.replication import warm_up_market
+from journeysim.market.projection.stored_baseline import Checkpoint, StoredBaseline
+from journeysim.running.tasks import MarketTask
+from journeysim.units import FloatArray
+
+STAFF_NPV = "staff_npv"
+"""The name under which a replication reports 3 years of its annual staff cost, discounted and negated."""
+_SWEEP_INTERVAL = 6
+"""Number of simulations, of about 2 MB of cached maps each, after which the engine's caches are emptied."""
+
+
+@dataclass(frozen=True)
+class Measurement:
+    """The results of one what-if option in one replication."""
+
+    replication: int
+    metrics: dict[str, float]  # the overall metrics of `run`, and `STAFF_NPV`
+    retained: FloatArray  # shape (months + 1,), the share of the initial customers who remain
+    town: Town | None = None
+    rows: Sequence[Metric] = ()  # the metrics of `run` that are not by month
+
+
+@dataclass(frozen=True)
+class PreparedReplication:
+    """The results of one replication with normal service and with deliberately worse service."""
+
+    today: Measurement
+    reference: Measurement  # shows how strongly customers react to worse service in this replication
+    is_stored: bool  # whether the warm-up fitted into the memory budget
+
+
+@dataclass
+class ReplicationStore:
+    """A cache of baseline simulations, kept to avoid repeating their warm-up.
+
+    A replication that does not fit into the budget is warmed up again whenever it is needed.
+    """
+
+    budget_bytes: int
+    # by replication and number of simulated months
+    _baselines: dict[tuple[int, int], StoredBaseline] = field(default_factory=dict)
+    _sweeper: CacheSweeper = field(default_factory=lambda: CacheSweeper(_SWEEP_INTERVAL))
+
+    def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
+        """Simulate the baseline, and measure how strongly customers react to worse service.
+
+        The task's last option, called the reference option, provides the worse service.
+        """
+        simulator = self._create_simulator(checkpoint, task, replication)
+        today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
+        is_stored = (replication, task.alternatives[0].market.months) in self._baselines
+        return PreparedReplication(today, reference, is_stored)
+
+    def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
+        """Choose a typical neighbourhood, and return who told whom about our bank in the baseline.
+
+        The neighbourhood is typical both in the baseline and in the task's what-if option.
+        """
+        simulator = self._create_simulator(checkpoint, task, replication)
+        projections = [simulator.project(task.alternatives, number, "stories") for number in (0, -1)]
+        return build_town(projections[0], replication, choose_neighbourhood(projections))
+
+    def measure(
+        self, checkpoint: Checkpoint, task: MarketTask, replication: int, neighbours: range | None
+    ) -> Measurement:
+        """Simulate a what-if option in one replication, and return its results.
+
+        If ``neighbours`` is given, the results include the word of mouth that reaches those people.
+        """
+        simulator = self._create_simulator(checkpoint, task, replication)
+        return simulator.measure(len(task.alternatives) - 1, neighbours)
+
+    def _create_simulator(
+        self, checkpoint: Checkpoint, task: MarketTask, replication: int
+    ) -> _ReplicationSimulator:
+        self._sweeper.sweep_if_due()
+        self._sweeper.count_use()
+        return _ReplicationSimulator(self, task, replication, checkpoint)
+
+    def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:
+        """Return the cached baseline simulation for a replication and duration, or None."""
+        return self._baselines.get((replication, months))
+
+    def add_baseline(self, replication: int, months: int, baseline: StoredBaseline) -> None:
+        """Store a replication's simulated baseline, unless that would exceed the memory budget."""
+        if sum(map(count_stored_bytes, (baseline, *self._baselines.values()))) <= self.budget_bytes:
+            self._baselines[replication, months] = baseline
+
+
+@dataclass
+class _ReplicationSimulator:
+    """A simulator that runs different what-if options with the same random numbers.
+
+    It covers one replication, whose market is warmed up at most once for each number of simulated months.
+    """
+
+    store: ReplicationStore
+    task: MarketTask
+    replication: int
+    checkpoint: Checkpoint
+    _baselines: dict[int, StoredBaseline] = field(default_factory=dict)  # by number of months
+
+    def measure(self, number: int, neighbours: range | None = None) -> Measurement:
+        """Simulate the what-if option with the given index, and return its results."""
+        options = self.task.alternatives
+        projection = self.project(options, number, "" if neighbours is None else "stories")
+        (rows,) = compute_metrics_with_long_npv(
+            [projection], [number], lambda _: [self.project(extend_horizon(options, 0), number)]
+        )
+        metrics, state = select_overall(rows), projection.option_state
+        years = float(compute_discount_factors(state.behaviour.money).sum()) / MONTHS_PER_YEAR
+        metrics[STAFF_NPV] = -metrics["staff_cost_per_year"] * years
+        initial = max(float(state.initial_customers.sum()), 1.0)
+        retained = np.array([initial, *(month["retained"] for month in projection.months)]) / initial
+        town = None if neighbours is None else build_town(projection, self.replication, neighbours)
+        return Measurement(self.replication, metrics, retained, town, [row for row in rows if not row.month])
+
+    def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
+        """Simulate one what-if option month by month, starting from the cached baseline."""
+        task, months = self.task, options[0].market.months
+        sampled, _ = apply_parameter_sample(options, 0, task.seed, self.replication, task.sampling)
+        baseline = self._baselines.get(months) or self.store.get_baseline(self.replication, months)
+        if baseline is None:
+            warm = warm_up_market(
+                sampled[0], RandomStreams(task.seed, self.replication), task.target_wait_min
+            )
+            baseline = self._baselines[months] = StoredBaseline.simulate(warm, sampled[0], self.checkpoint)
+            self.store.add_baseline(self.replication, months, baseline)
+        if number == 0 and not trace:
+            return baseline.projection
+        return baseline.project(sampled[number], self.checkpoint, trace)

@@ -1,0 +1,106 @@
+"""The figures of a journey's steps and cases: where people wait, for how long, and what piles up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from math import isnan, nan
+
+import numpy as np
+
+from journeysim.answer.backlogs import find_overloads
+from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.branch import Metric, format_exit_name
+from journeysim.branch.cases.delays import count_calendar_days
+from journeysim.explore.delays import Delay, list_delays
+from journeysim.explore.results import CaseFigures, StepFigures
+from journeysim.scenario import Option
+from journeysim.statistics import estimate_means, finite_or_none
+
+OVERLOAD = "overload_per_day"
+"""The daily growth of the backlog at a step whose team is overloaded. Other steps lack this metric."""
+_STEP_METRICS = {
+    "touchpoint": ("wait_mean_min", "wait_p90_min"),
+    "work": ("turnaround_days_mean", "backlog_mean"),
+    "exit": ("cases_per_day",),
+    "outcome": ("cases_per_day",),
+}
+_WORKING_DAYS_PER_YEAR = 250
+
+
+def format_key(scope: str, name: str, metric: str) -> str:
+    """Return the key under which a step's metric is stored beside the overall metrics."""
+    return f"{scope}/{name}/{metric}"
+
+
+def measure_steps(replications: Sequence[Sequence[Metric]], option: Option) -> dict[str, float]:
+    """Return the means of the steps' metrics by `format_key`, and the overloads that ``run`` reports."""
+    values: dict[MetricKey, list[float]] = {}
+    for number, rows in enumerate(replications):
+        for row in rows:
+            if not row.month and (
+                row.scope in ("work", "staff") or row.metric in _STEP_METRICS.get(row.scope, ())
+            ):
+                key = MetricKey(row.scope, row.name, row.metric)
+                values.setdefault(key, [nan] * len(replications))[number] = row.value
+    estimates = dict(zip(values, estimate_means(np.array([*values.values()])), strict=True))
+    means = {format_key(*key[:3]): estimate.mean for key, estimate in estimates.items()}
+    result = OptionResult(option.name, "", len(replications), estimates, {})
+    for overload in find_overloads(result, option.journey, option.days):
+        for step in overload.steps:
+            growth = means[format_key("work", step, "backlog_growth_per_day")]
+            means[format_key("work", step, OVERLOAD)] = max(growth, 0.0) if overload.growth_per_day else 0.0
+    return means
+
+
+def build_step_figures(metrics: Mapping[str, float], option: Option) -> Iterator[StepFigures]:
+    """Yield the figures of every queue, backlog and delay, in the order of the map."""
+    journey, delays = option.journey, list_delays(option.journey)
+
+    def get(scope: str, name: str, metric: str) -> float | None:
+        return finite_or_none(metrics.get(format_key(scope, name, metric), nan))
+
+    for name, point in journey.touchpoints.items():
+        if point.without_customer:
+            overload = get("work", name, OVERLOAD)
+            days = get("work", name, "turnaround_days_mean") if overload is None else None
+            backlog = get("work", name, "backlog_mean")
+            yield StepFigures(name, "work", days=days, backlog=backlog, overload_per_day=overload)
+        elif point.queue is not None:
+            mean, long = (get("touchpoint", name, metric) for metric in _STEP_METRICS["touchpoint"])
+            yield StepFigures(name, "queue", wait_mean_min=mean, wait_p90_min=long)
+        # Withdrawals are counted by the touchpoint that they follow, so two waits there cannot be told apart.
+        waits = [position for position, rule in enumerate(point.next) if rule.patience is not None]
+        withdrawn = _share_cases(metrics, "exit", format_exit_name(name, "withdrawn"))
+        for delay in delays:
+            if delay.touchpoint == name and delay.rule is not None:
+                share = withdrawn if waits == [delay.rule] else None
+                days = _convert_to_calendar_days(delay, option)
+                yield StepFigures(delay.awaited, "delay", days=days, withdrawn_fraction=share)
+
+
+def build_case_figures(metrics: Mapping[str, float], steps: Sequence[StepFigures]) -> CaseFigures | None:
+    """Return the figures of whole cases, or None if every case ends within one visit."""
+    if all(step.kind == "queue" for step in steps):
+        return None
+    overloads = [step.overload_per_day for step in steps if step.overload_per_day is not None]
+    days = metrics.get("days_to_success_mean", metrics.get("days_to_resolution_mean", nan))
+    return CaseFigures(
+        days=None if overloads else finite_or_none(days),
+        withdrawn_fraction=_share_cases(metrics, "outcome", "withdrawn"),
+        backlog=finite_or_none(metrics.get("backlog_mean", nan)),
+        overload_per_day=sum(overloads) if overloads else None,
+    )
+
+
+def _share_cases(metrics: Mapping[str, float], scope: str, name: str) -> float | None:
+    """Return the share of all cases that end in one way, or None if the map cannot end them so."""
+    part, whole = metrics.get(format_key(scope, name, "cases_per_day"), nan), metrics.get("cases_per_day")
+    return None if isnan(part) or not whole else finite_or_none(part / whole)
+
+
+def _convert_to_calendar_days(delay: Delay, option: Option) -> float:
+    """Return a delay's mean in calendar days, allowing for the weekends and holidays of a typical year."""
+    year = count_calendar_days(
+        option.journey, option.days[0].date, _WORKING_DAYS_PER_YEAR, delay.in_working_days
+    )
+    return delay.days * year / _WORKING_DAYS_PER_YEAR

@@ -1,0 +1,22 @@
+"""The Jinja environment of the report and of other printable pages."""
+
+from __future__ import annotations
+
+from jinja2 import Environment, PackageLoader, StrictUndefined, Template
+
+from journeysim.language import translate_name
+from journeysim.tones import TONE_CSS
+
+
+def load_template(name: str) -> Template:
+    """Load a Jinja template, given its path within the `journeysim` package."""
+    environment = Environment(
+        loader=PackageLoader("journeysim", "."),
+        autoescape=True,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+    )
+    environment.filters["label"] = translate_name
+    environment.globals["tone_css"] = TONE_CSS
+    return environment.get_template(name)

@@ -1,0 +1,307 @@
+"""Lessons that are generated from a scenario or a journey map, so that any what-if can be presented."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import cycle, product
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from journeysim.answer import estimate_customers
+from journeysim.branch import count_warm_up_days
+from journeysim.errors import InputError, Problem
+from journeysim.examples import find_shipped_file
+from journeysim.journey import Document, Journey, join_path, parse_setting
+from journeysim.language import Language, _, get_language, gettext_noop, translate_name, use_language
+from journeysim.running import Progress
+from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
+from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
+from journeysim.teach.lesson_loader import (
+    TODAY,
+    Lesson,
+    choose_page_language,
+    find_translated_file,
+    has_same_structure,
+    parse_lesson,
+)
+from journeysim.teach.lesson_numbers import PairedMetrics, find_typical_seed, simulate_lesson
+from journeysim.teach.progress import ProgressFactory, ignore_progress
+from journeysim.units import MINUTES_PER_DAY, format_time
+
+GAME_LESSON = Path("who-eats-at-noon")
+
+_ANSWERS = (
+    gettext_noop("{n} fewer than today."),
+    gettext_noop("The same number as today."),
+    gettext_noop("{n} more than today."),
+)
+_TEXTS = {
+    "gave_up": (
+        gettext_noop("{option}. How many give up and leave?"),
+        gettext_noop(
+            "On a typical day {median:gave_up:today} give up. With this change: {median:gave_up:changed}."
+        ),
+    ),
+    "hung_up": (
+        gettext_noop("{option}. How many hang up before anyone answers?"),
+        gettext_noop(
+            "On a typical day {median:gave_up:today} hang up. With this change: {median:gave_up:changed}."
+        ),
+    ),
+    "unhappy": (
+        gettext_noop("{option}. How many go home dissatisfied?"),
+        gettext_noop(
+            "Dissatisfied on a typical day: {median:unhappy:today}. "
+            "With this change: {median:unhappy:changed}."
+        ),
+    ),
+}
+"""The question and the typical-day sentence of a generated lesson, by topic."""
+_ONE_FEWER_LABEL = gettext_noop("One fewer: {staff}")
+_FAILURE_LABEL = gettext_noop("{touchpoint}: {share} fail")
+_DURATION_LABEL = gettext_noop("{touchpoint}: {n} min")
+_NO_CHANGE_GUESS = 1
+_YEAR_ANSWER_POSITIONS = (2, 3, 1)
+"""The position of the right guess about the year, for consecutive lessons."""
+
+
+def generate_lessons(
+    scenario: Scenario, language: Language | None = None, start_progress: ProgressFactory = ignore_progress
+) -> list[Lesson]:
+    """Generate one lesson for each option of a scenario.
+
+    For a map without a scenario, generate a lesson about one absent employee. If the scenario has a market,
+    each lesson ends with the option's effect on the number of customers. A journey of several visits is shown
+    as its animation, and any other as a day at the branch.
+
+    Parameters
+    ----------
+    language : language of the page; defaults to the map's language.
+    start_progress : called before each simulation task starts.
+
+    Raises
+    ------
+    InputError
+        If no option has the same structure as the baseline, so that none can be drawn next to it.
+    """
+    with use_language(choose_page_language(scenario, language)):
+        if len(scenario.options) == 1:
+            scenario = _add_absence_option(scenario)
+        today = scenario.baseline_option
+        others = [option for option in scenario.options if option.name != today.name]
+        if any(count_warm_up_days(option.journey) for option in scenario.options):
+            # The drawings are slow to import, and other lessons do not need them.
+            from journeysim.teach.journey_lessons import build_journey_lessons
+
+            lessons = build_journey_lessons(scenario, others, start_progress)
+        else:
+            lessons = [
+                _build_option_lesson(scenario, today, option, start_progress)
+                for option in others
+                if has_same_structure(today.journey, option.journey)
+            ]
+    if not lessons:
+        problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
+        raise InputError([Problem(scenario.name, 0, 0, "", problem)])
+    if today.market is None:
+        return lessons
+    source = scenario.source.document if scenario.source is not None else Document({}, "")
+    return [
+        replace(
+            lesson,
+            file=lesson.file.model_copy(update={"year_right": right}),
+            year=scenario,
+            document=Document({}, Path(source.file).name, source.folder),
+        )
+        for lesson, right in zip(lessons, cycle(_YEAR_ANSWER_POSITIONS))
+    ]
+
+
+def build_change_scenario(journey: Journey, settings: Sequence[str]) -> Scenario:
+    """Build a scenario that compares a journey map with a modified copy.
+
+    The scenario includes a customer market if the journey map allows one.
+
+    Parameters
+    ----------
+    settings : the changes, each as ``PATH=VALUE``.
+    """
+    changes = {patch.path: patch.value for patch in map(parse_setting, settings)}
+    options = {TODAY: {}, ", ".join(settings): changes}
+    try:
+        return what_if(
+            journey, options, market={"customers": estimate_customers(scenario_from_journey(journey))}
+        )
+    except InputError:
+        return what_if(journey, options, days=1)
+
+
+def build_game_lesson(path: Path, journey: Journey, language: Language | None = None) -> Lesson:
+    """Build the training game in which players schedule the lunch breaks of a branch's staff.
+
+    Simulated years are saved in the map's folder.
+
+    Parameters
+    ----------
+    path : the map file.
+    language : language of the page; defaults to the map's language.
+    """
+    language = language or journey.language
+    shipped = find_shipped_file(GAME_LESSON, "lessons")
+    assert shipped is not None
+    written: dict[str, Any] = {
+        "extends": str(find_translated_file(shipped, language)),
+        "language": language,
+        "journey": str(path.resolve()),
+        "market": {"customers": estimate_customers(scenario_from_journey(journey))},
+        "then": None,
+    }
+    document = Document(written, f"{path.stem} at noon.yaml", path.resolve().parent)
+    try:
+        return parse_lesson(document)
+    except InputError:
+        # Some maps cannot be used in a market, such as those with a finite population. Omit the year.
+        return parse_lesson(replace(document, data={**written, "market": None}))
+
+
+def _add_absence_option(scenario: Scenario) -> Scenario:
+    """Add a what-if option in which one member of the largest staff group is absent.
+
+    The scenario consists of a journey map only.
+    """
+    today = scenario.baseline_option
+    people = [name for name, group in today.journey.staff.items() if group.kind == "person"]
+    if not people:
+        raise InputError(
+            [
+                Problem(
+                    scenario.name,
+                    0,
+                    0,
+                    "staff",
+                    "at least one staff group of people (not machines) is required",
+                )
+            ]
+        )
+    behind = _find_back_office_staff(today.journey)
+    largest = max(people, key=lambda name: (name not in behind, _count_peak_staff(today, name)))
+    one_fewer = {join_path("staff", largest, "absent"): {"every day": 1}}
+    options = {today.name: {}, _(_ONE_FEWER_LABEL).format(staff=largest): one_fewer}
+    return what_if(today.journey, options, name=scenario.name, seed=scenario.seed, days=1)
+
+
+def _find_back_office_staff(journey: Journey) -> set[str]:
+    """Return the staff groups that handle only files."""
+    queues = {point.queue for point in journey.touchpoints.values() if point.without_customer}
+    return {name for name, group in journey.staff.items() if queues.issuperset(group.serves)}
+
+
+def _count_peak_staff(option: Option, group: str) -> int:
+    """Return a staff group's largest headcount on the first simulated day."""
+    journey, date = option.journey, option.days[0].date
+    hours = journey.hours_on(date)
+    roster = journey.staff[group].roster_on(journey.calendar, date, hours) if hours else ()
+    return max((int(count) for _, count in roster), default=0)
+
+
+def _build_option_lesson(
+    scenario: Scenario, today: Option, option: Option, start_progress: ProgressFactory
+) -> Lesson:
+    """Build a training lesson on how a what-if option affects queue abandonment.
+
+    The lesson is about unhappy customers instead if only their number changes.
+    """
+    lesson = _build_pile_lesson(
+        "gave_up", scenario, today, option, start_progress(option.name, gettext_noop("days"))
+    )
+    typical = simulate_lesson(lesson).typical
+    if _find_right_guess(typical, "gave_up") == _NO_CHANGE_GUESS != _find_right_guess(typical, "unhappy"):
+        lesson = _build_pile_lesson("unhappy", scenario, today, option)
+    return lesson
+
+
+def _build_pile_lesson(
+    pile: str, scenario: Scenario, today: Option, option: Option, progress: Progress | None = None
+) -> Lesson:
+    """Build a training lesson that asks how many customers give up or leave unhappy on a typical day."""
+    question, typical = _TEXTS["hung_up" if pile == "gave_up" and today.journey.is_phone_line else pile]
+    file = LessonFile.model_validate(
+        {
+            "lesson": translate_name(option.name),
+            "language": str(get_language()),
+            "journey": {},
+            "seed": scenario.seed,
+            "ask": _(question),
+            "guesses": [_(guess) for guess in GUESSES],
+            "right": 1,
+            "changed": {},
+            "show": {**_format_playback_hours(today), "pile": pile},
+            "reveal": _(_ANSWERS[_NO_CHANGE_GUESS]),
+            "typical": _(typical),
+        }
+    )
+    # model_construct skips the length limit, because option names in a scenario can be longer.
+    causes = (
+        _describe_invisible_change(today.journey, option.journey),
+        _describe_invisible_change(option.journey, today.journey),
+    )
+    sides = {
+        "today": SideFile.model_construct(name=_(translate_name(today.name)) + causes[0]),
+        "changed": ChangedFile.model_construct(name=translate_name(option.name) + causes[1]),
+    }
+    file = file.model_copy(update=sides)
+    lesson = Lesson(
+        file, option.name, None, replace(scenario, options=(today, option)), None, Document({}, "")
+    )
+    results = simulate_lesson(lesson, progress)
+    right = _find_right_guess(results.typical, pile)
+    # The day shown must agree with the typical day, or the answer would contradict the right guess.
+    agreeing = [
+        seed
+        for seed, (_whole, watched) in results.by_seed.items()
+        if _find_right_guess(watched, pile) == right
+    ]
+    seed = find_typical_seed(lesson, results, agreeing)
+    answer = _(_ANSWERS[_find_right_guess(results.by_seed[seed][1], pile)]).format(n=f"{{difference:{pile}}}")
+    of_day = {"seed": seed, "right": right + 1, "reveal": answer}
+    return replace(lesson, file=file.model_copy(update=of_day))
+
+
+def _describe_invisible_change(journey: Journey, other: Journey) -> str:
+    """Return a caption that states a changed failure rate or service time.
+
+    A lesson's animation cannot show such a change.
+    """
+    for name, point in journey.touchpoints.items():
+        there, shown = other.touchpoints[name], translate_name(name).replace("_", " ")
+        if point.fails != there.fails:
+            return " · " + _(_FAILURE_LABEL).format(touchpoint=shown, share=f"{point.fails:.0%}")
+        for segment, need in product(journey.segments, journey.needs):
+            minutes = point.service.mean_min(segment, need)
+            if minutes != there.service.mean_min(segment, need):
+                return " · " + _(_DURATION_LABEL).format(touchpoint=shown, n=f"{minutes:.2g}")
+    return ""
+
+
+def _find_right_guess(sides: PairedMetrics, pile: str) -> int:
+    """Return the index of the multiple-choice answer that matches the simulated result.
+
+    The index is into `GUESSES` and `_ANSWERS`. The rounded counts of both branches are compared.
+    """
+    return _NO_CHANGE_GUESS + int(np.sign(round(sides.changed[pile]) - round(sides.today[pile])))
+
+
+def _format_playback_hours(option: Option) -> dict[str, str]:
+    """Return the start and end times for an animation that covers the whole day.
+
+    With these ``from`` and ``until`` times, the counts of both branches start at 0.
+    """
+    hours = option.journey.hours_on(option.days[0].date)
+    assert hours is not None
+    # A playback that starts before noon must end before midnight.
+    latest = MINUTES_PER_DAY - 1 if hours.open_min < MINUTES_PER_DAY // 2 else 3 * MINUTES_PER_DAY // 2 - 1
+    until = min(hours.close_min, latest)
+    return {"from": format_time(hours.open_min), "until": format_time(until)}

@@ -1,0 +1,80 @@
+"""Generated lessons about journeys of several visits, which play the journey's animation."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from journeysim.animation import build_animation
+from journeysim.answer import Run
+from journeysim.branch import list_open_days
+from journeysim.journey import Document
+from journeysim.language import _, get_language, gettext_noop
+from journeysim.report.drawing import build_slide
+from journeysim.scenario import Option, Scenario
+from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
+from journeysim.teach.lesson_loader import Lesson
+from journeysim.teach.progress import ProgressFactory
+from journeysim.teach.year_projection import run_year
+
+_TOPICS = {
+    "gave_up": (
+        gettext_noop("{option}. How many give up on the way?"),
+        gettext_noop("On average *{now}* of 100 give up, instead of {before}."),
+    ),
+    "finished": (
+        gettext_noop("{option}. How many get it done?"),
+        gettext_noop("On average *{now}* of 100 get it done, instead of {before}."),
+    ),
+    "dissatisfied": (
+        gettext_noop("{option}. How many leave with a bad story?"),
+        gettext_noop("On average *{now}* of 100 leave with a bad story, instead of {before}."),
+    ),
+}
+"""The question and the answer by total. A lesson is about the first total that clearly changes."""
+_MIN_DAYS, _DEFAULT_DAYS = 20, 60
+"""A scenario of fewer open days, or one with a market, is simulated for the default number."""
+
+
+def build_journey_lessons(
+    scenario: Scenario, options: Sequence[Option], start_progress: ProgressFactory
+) -> list[Lesson]:
+    """Build a lesson for each of the options, from one run without the market."""
+    today = scenario.baseline_option
+    pairs = tuple(map(_leave_market, (today, *options)))
+    alone = replace(scenario, options=pairs, stop_rule=None, contrasts=(), has_break_even=False)
+    run = run_year(alone, start_progress(scenario.name, gettext_noop("simulations")))
+    return [_build_lesson(run, replace(scenario, options=(today, option))) for option in options]
+
+
+def _leave_market(option: Option) -> Option:
+    """Return an option without its market, and with enough days to see whole cases."""
+    if option.market is None and (len(option.days) >= _MIN_DAYS or option.journey.arrivals.recorded):
+        return option
+    return replace(
+        option, market=None, days=list_open_days(option.journey, option.days[0].date, _DEFAULT_DAYS)
+    )
+
+
+def _build_lesson(run: Run, pair: Scenario) -> Lesson:
+    name = pair.options[1].name
+    content = build_slide(run, compare=name)
+    before, after = content.bands
+    topic = next((key for key in _TOPICS if after.totals[key].is_changed), "gave_up")
+    (question, answer), total = map(_, _TOPICS[topic]), after.totals[topic]
+    right = 3 if total.value > total.before else 1
+    if not total.is_changed:
+        right, answer = 2, _("No clear difference: on average {now} of 100, and {before} today.")
+    # model_construct skips the length limits, because the names in a scenario can be longer.
+    file = LessonFile.model_construct(
+        lesson=after.title,
+        journey=pair.name,
+        language="zh" if get_language() == "zh" else "en",
+        ask=question,
+        guesses=tuple(map(_, GUESSES)),
+        right=right,
+        today=SideFile.model_construct(name=before.title),
+        changed=ChangedFile.model_construct(name=after.title),
+        reveal=answer.format(now=total.text, before=before.totals[topic].text),
+    )
+    return Lesson(file, name, None, pair, None, Document({}, ""), build_animation(run, content))

@@ -1,0 +1,243 @@
+"""The effect of a lesson's change on the number of customers, simulated by `run` and saved with the lesson.
+
+A lesson's year is an ordinary scenario with the default seed, replications and parameter sampling, so
+``journeysim run`` prints the same numbers for the same change.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from journeysim.answer import Run, get_samples, run
+from journeysim.answer.results import summarise_options
+from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
+from journeysim.errors import StoppedEarly
+from journeysim.files import make_folder, write_atomically
+from journeysim.language import gettext_noop
+from journeysim.market.retention.churn import BASE_REASONS
+from journeysim.running import Progress
+from journeysim.scenario import Scenario, compute_run_id
+from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
+from journeysim.teach.progress import ProgressFactory, ignore_progress
+
+SAVED_YEARS_FILE = Path("data") / "years.json"
+"""The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
+
+Interval = tuple[float, float, float]
+"""A mean and the limits of its 95% confidence interval."""
+
+
+@dataclass(frozen=True)
+class YearProjection:
+    """The mean results of simulating a branch for a year with and without a change.
+
+    In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
+    on the left. The difference is then the effect of the stories alone.
+    """
+
+    run: str  # see `compute_year_id`
+    replications: int  # number of replications
+    # ``customers`` at the end of each month, for the left (today) and right (changed) branch
+    today: Mapping[str, Sequence[float]]
+    changed: Mapping[str, Sequence[float]]
+    means: Mapping[str, float]  # `YEAR_METRICS` of the left branch
+    # paired differences in `YEAR_METRICS`, right branch minus left
+    differences: Mapping[str, Interval]
+    reasons: Mapping[str, float] = field(default_factory=dict)  # percentage of today's churn, by reason
+    # 80% range of the difference in ``customers_end`` across replications; empty if there are too few
+    percentiles: Sequence[float] = ()
+
+    def get_clear_difference(self, metric: str = "customers_end") -> float | None:
+        """Return how much a change to a branch shifts a metric on average, or None if not significant."""
+        mean, low, high = self.differences[metric]
+        return mean if low > 0 or high < 0 else None
+
+
+def project_years(
+    lessons: Sequence[Lesson], start_progress: ProgressFactory = ignore_progress
+) -> list[YearProjection | None]:
+    """Return the one-year simulation results of each training lesson.
+
+    Results that are not yet saved are simulated and saved. Lessons with the same baseline are simulated in
+    one run, so that they share its warm-up.
+
+    Returns
+    -------
+    One projection per lesson; None for a lesson without a market, and for the lunch game.
+
+    Raises
+    ------
+    StoppedEarly
+        If the simulation is interrupted.
+    """
+    ids = [
+        compute_year_id(each.year, *each.year_sides) if each.year_sides and each.year else ""
+        for each in lessons
+    ]
+    years: dict[str, YearProjection] = {}
+    batches: dict[str, dict[str, Lesson]] = defaultdict(dict)
+    for lesson, year_id in zip(lessons, ids, strict=True):
+        if not year_id:
+            continue
+        try:
+            years[year_id] = YearProjection(**load_saved_year(lesson, year_id))
+        except TypeError:  # not saved, or saved with other fields
+            batches[_compute_batch_id(lesson)].setdefault(year_id, lesson)
+    for batch in batches.values():
+        scenario, sides = _merge_years(list(batch.values()))
+        title = (
+            next(iter(batch.values())).file.lesson
+            if len(batch) == 1
+            else scenario.baseline_option.journey.name
+        )
+        result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
+        for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
+            years[year_id] = _summarise_year(result, left, right, year_id)
+            save_year(lesson, asdict(years[year_id]))
+    return [years.get(year_id) for year_id in ids]
+
+
+def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:
+    """Simulate the one-year scenario of a training lesson, with warnings suppressed.
+
+    A lesson may overload a branch on purpose.
+    """
+    result: Run = run(replace(scenario, warnings=(), variants=()), jobs=jobs, steps=False, progress=progress)
+    return result
+
+
+def compute_year_id(scenario: Scenario, *details: object) -> str:
+    """Return a hash of all the inputs to a training lesson's one-year simulation.
+
+    ``details`` are any further inputs, such as the names of the compared options.
+    """
+    return compute_run_id({**scenario.resolved, "lesson": [scenario.size, *details]}, scenario.files)
+
+
+def _compute_batch_id(lesson: Lesson) -> str:
+    """Return a hash that is equal for lessons that can be simulated together."""
+    year = lesson.year
+    assert year is not None
+    options = year.resolved["options"]
+    paths = [path for option in options.values() for key in ("set", "remove") for path in option.get(key, ())]
+    # A stopping rule depends on all options, and an option that adds a bank adds it to the baseline too.
+    if year.stop_rule is not None or any(path.startswith("market") for path in paths):
+        return compute_year_id(year)
+    shared = {**year.resolved, "options": options[year.baseline]}
+    return compute_year_id(replace(year, resolved=shared))
+
+
+def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
+    """Combine several lessons into one scenario, so that one run simulates a year for all.
+
+    The lessons must have the same baseline.
+
+    Returns
+    -------
+    The scenario, and the names of each lesson's left and right option in that scenario.
+    """
+    first = lessons[0].year
+    assert first is not None
+    options, sides = {option.name: option for option in first.options}, []
+    for number, lesson in enumerate(lessons):
+        assert lesson.year is not None
+        assert lesson.year_sides is not None
+        names = {option.name: option.name for option in lesson.year.options}
+        if lesson.year.resolved != first.resolved:
+            for option in lesson.year.options:
+                if option.name != first.baseline:
+                    names[option.name] = name = f"{option.name} {number}"
+                    options[name] = replace(option, name=name)
+        left, right = lesson.year_sides
+        sides.append((names[left], names[right]))
+    return replace(first, options=tuple(options.values())), sides
+
+
+def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearProjection:
+    """Summarise the one-year results of the two what-if options that a training lesson compares.
+
+    The estimators are the same as those that `run` uses.
+    """
+    before, after = summarise_options(result.samples, [left, right], left, {})
+    sides = [
+        {"customers": [round(month.mean, 1) for month in option.by_month()["customers"]]}
+        for option in (before, after)
+    ]
+    differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
+    gains = GainDistribution(
+        (get_samples(result, right, "customers_end") - get_samples(result, left, "customers_end")).values,
+        sampling=result.scenario.worlds,
+    )
+    has_range = gains.sample_count >= MIN_SAMPLES_FOR_PERCENTILES
+    today = next(option for option in result.options if option.name == result.scenario.baseline)
+    left_for, lost = today.by("reason"), max(today.metrics["lost"].mean, 1)
+    return YearProjection(
+        run=year_id,
+        replications=today.replications,
+        today=sides[0],
+        changed=sides[1],
+        means={name: round(before.metrics[name].mean, 1) for name in YEAR_METRICS},
+        differences={
+            name: (round(difference.difference, 1), round(difference.low, 1), round(difference.high, 1))
+            for name, difference in differences.items()
+        },
+        reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
+        percentiles=[round(end, 1) for end in gains.percentiles] if has_range else [],
+    )
+
+
+def count_initial_customers(lesson: Lesson) -> int:
+    """Return the bank's number of customers at the start of a training lesson's simulated year.
+
+    The result is 0 for a lesson without a market.
+    """
+    market = lesson.year.baseline_option.market if lesson.year is not None else None
+    return 0 if market is None else sum(branch.customers for branch in market.banks[0].branches)
+
+
+def load_saved_year(lesson: Lesson, year_id: str) -> dict[str, Any]:
+    """Load a training lesson's saved one-year results, or return an empty dict if there are none.
+
+    The results are looked up by id in the lesson's folder.
+    """
+    saved = _read_saved_years(lesson).values()
+    return next((year for year in saved if isinstance(year, dict) and year.get("run") == year_id), {})
+
+
+def save_year(lesson: Lesson, year: Mapping[str, Any]) -> None:
+    """Save the results of a year-long simulation in the lesson's folder, if there is one."""
+    if lesson.document.folder is None:
+        return
+    # The lessons that a scenario generates are named after its options, which other scenarios may share.
+    name = lesson.name if lesson.folder is not None else f"{lesson.document.file}: {lesson.name}"
+    # Read the file again, because another process may have updated it.
+    write_saved_years(lesson.document.folder / SAVED_YEARS_FILE, {**_read_saved_years(lesson), name: year})
+
+
+def write_saved_years(file: Path, years: Mapping[str, Any]) -> None:
+    """Write the one-year results of training lessons to a file, unless its folder is read-only.
+
+    The results are keyed by lesson name.
+    """
+    # Write one line per lesson, to keep diffs small.
+    lines = [f"{json.dumps(name)}: {json.dumps(year)}" for name, year in sorted(years.items())]
+    with contextlib.suppress(StoppedEarly):
+        make_folder(file.parent)
+        write_atomically(file, ("{\n" + ",\n".join(lines) + "\n}\n").encode())
+
+
+def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
+    """Read all cached one-year simulation results from a lesson's folder."""
+    if lesson.document.folder is None:
+        return {}
+    try:
+        saved = json.loads((lesson.document.folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
+    except (OSError, ValueError):
+        return {}
+    return saved if isinstance(saved, dict) else {}
