@@ -15,6 +15,8 @@ import difflib
 import os
 import re
 import shlex
+import shutil
+import sys
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -23,6 +25,7 @@ from typing import Any, Self, TypeVar
 from journeysim.control_characters import escape_controls
 from journeysim.language import (
     LazyMessage,
+    _,
     gettext_noop,
     join_with_commas,
     lazy_format,
@@ -299,3 +302,15 @@ def format_shell_command(words: Iterable[str]) -> str:
         return subprocess.list2cmdline(words)
     # Leave letters of any script unquoted. `shlex.quote` would quote all non-ASCII letters.
     return " ".join(word if re.fullmatch(r"[\w@%+=:,./-]+", word) else shlex.quote(word) for word in words)
+
+
+def format_command(*words: object) -> str:
+    """Return a journeysim shell command that users can copy, even if the program is not on PATH."""
+    program = sys.argv[0]
+    by_path = Path(program).stem == "journeysim" and shutil.which("journeysim") is None
+    return format_shell_command([program if by_path else "journeysim", *map(str, words)])
+
+
+def format_report_hint(folder: Path) -> str:
+    """Return a hint with the command that writes the report for a run folder."""
+    return _("shareable report: {command}").format(command=format_command("report", folder))

@@ -8,16 +8,11 @@ from datetime import date
 
 import pytest
 
-from journeysim.calibration import (
-    BankMonth,
-    ImplementedChange,
-    OptionForecast,
-    RealisedEffect,
-    save_month_summary,
-)
-from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.language import use_language
-from journeysim.report import write_month_page
+from journeysim.review.bank_month import BankMonth, save_month_summary
+from journeysim.review.page import write_month_page
+from journeysim.review.realised_effects import ImplementedChange, OptionForecast, RealisedEffect
+from journeysim.review.summary import build_month_summary, format_month
 
 LONG = "Closing at three in the afternoon on all Mondays, as the regional office had asked for"
 TELLER = OptionForecast("Fifth teller", today=0.84, share=0.87, cost=80, currency="CNY")

@@ -9,24 +9,21 @@ from types import SimpleNamespace
 
 import pytest
 
-from journeysim.calibration import (
+from journeysim.calibration.maps.bank_folder import BankSettings
+from journeysim.language import use_language
+from journeysim.review.attribution import CauseImpact, Diagnosis
+from journeysim.review.bank_month import (
     BankMonth,
     BranchMonth,
-    Cause,
-    CauseKind,
-    Diagnosis,
-    ReviewMonth,
+    VisitTotals,
+    load_change_dates,
     load_change_messages,
     load_month_summary,
     save_month_summary,
 )
-from journeysim.calibration.maps.bank_folder import BankSettings
-from journeysim.calibration.monitoring.attribution import CauseImpact
-from journeysim.calibration.monitoring.bank_month import VisitTotals, load_change_dates
-from journeysim.calibration.monitoring.month_causes import ServiceLevelGap
-from journeysim.cli.month_text import build_month_summary, format_month
-from journeysim.language import use_language
-from journeysim.report import write_month_page
+from journeysim.review.month_causes import Cause, CauseKind, ReviewMonth, ServiceLevelGap
+from journeysim.review.page import write_month_page
+from journeysim.review.summary import build_month_summary, format_month
 
 APRIL, MARCH = (
     ReviewMonth(date(2027, 4, 1), date(2027, 4, 30)),

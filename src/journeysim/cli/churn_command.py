@@ -8,8 +8,8 @@ from typing import Annotated
 import typer
 
 from journeysim.cli.commands import JsonOption, LanguageOption, make_output_option
-from journeysim.cli.guard import format_command, print_json, print_stdout
-from journeysim.errors import InputError
+from journeysim.cli.guard import print_json, print_stdout
+from journeysim.errors import InputError, format_command
 from journeysim.language import _
 
 DateOrderOption = Annotated[

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from journeysim.answer import amount, format_currency, format_signed
-from journeysim.cli.month_text import describe_limitations, describe_trust_levels
 from journeysim.cli.printed_answer import compute_label_indent
 from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
+from journeysim.review.summary import describe_limitations, describe_trust_levels
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
 from journeysim.text_tables import DataTable, format_labelled, wrap_text

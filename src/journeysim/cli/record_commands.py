@@ -30,14 +30,13 @@ from journeysim.cli.guard import (
     check_not_example,
     choose_error_language,
     choose_language,
-    format_command,
     guess_language,
     print_json,
     print_stderr,
     print_stdout,
 )
 from journeysim.cli.outputs import check_output_file
-from journeysim.errors import AmbiguousInputError, InputError
+from journeysim.errors import AmbiguousInputError, InputError, format_command
 from journeysim.language import (
     _,
     get_language,
@@ -49,8 +48,9 @@ from journeysim.language import (
 )
 
 if TYPE_CHECKING:
-    from journeysim.calibration import AnyVerdict, BankMonth, FittedMaps
+    from journeysim.calibration import AnyVerdict, FittedMaps
     from journeysim.journey import Journey
+    from journeysim.review.bank_month import BankMonth
 
 T = TypeVar("T")
 
@@ -230,9 +230,9 @@ def review(
     if output is not None:
         check_output_file(output, (".html",))
     print_stderr(_("looking for exported records"))  # printed before the slow imports
-    from journeysim.calibration import review_bank_month, save_month_summary
-    from journeysim.cli.month_text import build_month_summary, format_month
     from journeysim.cli.terminal import show_stages
+    from journeysim.review.bank_month import review_bank_month, save_month_summary
+    from journeysim.review.summary import build_month_summary, format_month
 
     def make_month(**options: Any) -> BankMonth:
         del options["place"]

@@ -22,8 +22,7 @@ from journeysim.calibration import (
     by_row,
     over_days,
 )
-from journeysim.cli.guard import format_command
-from journeysim.cli.month_text import describe_edit_conflicts, format_dated_change
+from journeysim.errors import format_command
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
 from journeysim.language import (
     _,
@@ -35,6 +34,7 @@ from journeysim.language import (
     lazy_format,
     translate_lazy,
 )
+from journeysim.review.summary import describe_edit_conflicts, format_dated_change
 from journeysim.statistics import Estimate
 from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
 from journeysim.text_tables import DataTable, truncate, wrap_text

@@ -9,8 +9,8 @@ from rich.cells import cell_len
 
 from journeysim.answer import Terms, list_map_warnings, phrase_findings
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
-from journeysim.cli.guard import format_report_hint
 from journeysim.cli.search_texts import format_horizon
+from journeysim.errors import format_report_hint
 from journeysim.journey import (
     format_day_key,
     format_span,

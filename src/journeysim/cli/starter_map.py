@@ -16,10 +16,10 @@ from unicodedata import normalize
 
 from pydantic_core import PydanticCustomError
 
-from journeysim.cli.guard import format_command, print_stdout
+from journeysim.cli.guard import print_stdout
 from journeysim.cli.sketch_text import format_reading
 from journeysim.cli.terminal import print_notes
-from journeysim.errors import InputError, Problem
+from journeysim.errors import InputError, Problem, format_command
 from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     Span,

@@ -6,7 +6,6 @@ import sys
 from pathlib import Path
 
 from journeysim.answer import VariantComparison
-from journeysim.cli.guard import format_command, format_report_hint
 from journeysim.cli.printed_answer import (
     capitalise_lines,
     compute_label_indent,
@@ -14,6 +13,7 @@ from journeysim.cli.printed_answer import (
     format_title,
 )
 from journeysim.cli.printed_tables import TableRequest
+from journeysim.errors import format_command, format_report_hint
 from journeysim.language import _
 from journeysim.text_tables import DataTable, format_labelled, wrap_text
 

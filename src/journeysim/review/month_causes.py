@@ -13,8 +13,8 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS, ChangePoint
-from journeysim.calibration.monitoring.service_pace import estimate_paces
 from journeysim.journey import merge_overlapping_sets
+from journeysim.review.service_pace import estimate_paces
 from journeysim.units import BoolArray, FloatArray
 
 MIN_REPORTED_DAYS = 5

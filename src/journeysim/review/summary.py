@@ -7,26 +7,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from journeysim.answer import choose_money_unit, format_money, format_signed
-from journeysim.calibration import (
-    BankMonth,
-    BranchMonth,
-    CauseKind,
-    ChangePoint,
-    EffectSummary,
-    ImplementedChange,
-    MapMerge,
-    MonthSummary,
-    RealisedEffect,
-    SummarySection,
-)
-from journeysim.cli.guard import format_command
-from journeysim.cli.month_overview import (
-    build_figures_table,
-    describe_causes,
-    describe_first_days,
-    find_unexplained_gaps,
-    format_headline,
-)
+from journeysim.calibration import ChangePoint, MapMerge
+from journeysim.errors import format_command
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
 from journeysim.language import (
     _,
@@ -38,6 +20,16 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
 )
+from journeysim.review.bank_month import BankMonth, BranchMonth, EffectSummary, MonthSummary, SummarySection
+from journeysim.review.month_causes import CauseKind
+from journeysim.review.overview import (
+    build_figures_table,
+    describe_causes,
+    describe_first_days,
+    find_unexplained_gaps,
+    format_headline,
+)
+from journeysim.review.realised_effects import ImplementedChange, RealisedEffect
 from journeysim.text_tables import DataTable, format_labelled, wrap_text
 from journeysim.units import format_duration
 

@@ -35,19 +35,6 @@ from journeysim.calibration.maps.bank_folder import (
     lock_bank_folder,
 )
 from journeysim.calibration.maps.merge_edits import MapMerge
-from journeysim.calibration.monitoring.attribution import CauseImpact, Diagnosis, diagnose_month
-from journeysim.calibration.monitoring.month_causes import CauseKind, ReviewMonth, to_minute_columns
-from journeysim.calibration.monitoring.other_branches import (
-    CustomerMigration,
-    compare_with_peers,
-    detect_migrations,
-    find_review_month,
-)
-from journeysim.calibration.monitoring.realised_effects import (
-    ImplementedChange,
-    evaluate_changes,
-    find_implemented_options,
-)
 from journeysim.calibration.validation.backtest import BackTest, Replay
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS, CleanedRecords, LogKind
 from journeysim.calibration.validation.prediction import (
@@ -61,6 +48,19 @@ from journeysim.errors import InputError, suggest_name
 from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
+from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
+from journeysim.review.month_causes import CauseKind, ReviewMonth, to_minute_columns
+from journeysim.review.other_branches import (
+    CustomerMigration,
+    compare_with_peers,
+    detect_migrations,
+    find_review_month,
+)
+from journeysim.review.realised_effects import (
+    ImplementedChange,
+    evaluate_changes,
+    find_implemented_options,
+)
 from journeysim.running import open_pool
 from journeysim.scenario import to_yaml
 from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch

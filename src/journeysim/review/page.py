@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from journeysim.answer import format_signed
-from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_atomically
 from journeysim.language import _, get_language
 from journeysim.pages.templates import load_template
+from journeysim.review.bank_month import EffectSummary, load_month_summary
 
 _MIN_EFFECTS_FOR_TABLE = 2
 """Minimum number of effects for a table. A single effect is described only in a sentence."""
@@ -42,7 +42,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
     """
     month = load_month_summary(bank)
     effects = _list_effect_rows(month.effects) if len(month.effects) >= _MIN_EFFECTS_FOR_TABLE else []
-    page = load_template("report/month.html.j2").render(
+    page = load_template("review/page.html.j2").render(
         _=_,
         language=get_language(),
         month=month,

@@ -20,7 +20,7 @@ from journeysim.calibration.estimation.change_points import (
     ChangePointKind,
     find_change_point,
 )
-from journeysim.calibration.monitoring.month_causes import MIN_REPORTED_DAYS, ReviewMonth
+from journeysim.review.month_causes import MIN_REPORTED_DAYS, ReviewMonth
 from journeysim.tables import CLOSURE_THRESHOLD
 
 _MIN_OTHER_BRANCHES = 2

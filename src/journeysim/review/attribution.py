@@ -23,7 +23,7 @@ import polars as pl
 from journeysim import compiled
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.calibration.estimation.change_points import ChangePoint
-from journeysim.calibration.monitoring.month_causes import (
+from journeysim.review.month_causes import (
     UNUSUAL_DAY_THRESHOLD,
     BranchHistory,
     Cause,

@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 import numpy as np
 
-from journeysim.calibration.monitoring.other_branches import detect_migrations
+from journeysim.review.other_branches import detect_migrations
 
 CLOSED = date(2027, 4, 1)
 

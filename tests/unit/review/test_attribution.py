@@ -9,9 +9,8 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import tickets
 
-from journeysim.calibration import CauseKind, Diagnosis, ReviewMonth
-from journeysim.calibration.monitoring.attribution import diagnose_month
-from journeysim.calibration.monitoring.month_causes import to_minute_columns
+from journeysim.review.attribution import Diagnosis, diagnose_month
+from journeysim.review.month_causes import CauseKind, ReviewMonth, to_minute_columns
 
 APRIL = ReviewMonth(date(2027, 4, 1), date(2027, 4, 30))
 SINCE, OVER = date(2027, 4, 8), date(2027, 4, 21)

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from journeysim.calibration import ExportGap, find_export_gaps
+from journeysim.review.other_branches import ExportGap, find_export_gaps
 
 
 def open_days(first: date, last: date) -> dict[date, int]:

@@ -5,17 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 
-from journeysim.calibration import (
-    MIN_REPORTED_DAYS,
-    BankMonth,
-    BranchMonth,
-    Cause,
-    CauseKind,
-    ExportGap,
-    FlaggedBranch,
-    VisitTotals,
-    find_export_gaps,
-)
 from journeysim.journey import format_date_range
 from journeysim.language import (
     _,
@@ -26,6 +15,9 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
 )
+from journeysim.review.bank_month import BankMonth, BranchMonth, FlaggedBranch, VisitTotals
+from journeysim.review.month_causes import MIN_REPORTED_DAYS, Cause, CauseKind
+from journeysim.review.other_branches import ExportGap, find_export_gaps
 from journeysim.text_tables import DataTable
 from journeysim.units import format_duration
 

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 from journeysim.calibration.estimation.change_points import ChangePoint, ChangePointKind
-from journeysim.calibration.monitoring.other_branches import compare_with_peers
+from journeysim.review.other_branches import compare_with_peers
 
 DAYS = [day for n in range(88) if (day := date(2026, 11, 2) + timedelta(n)).weekday() < 5]
 JANUARY = date(2027, 1, 4)
