@@ -42,7 +42,7 @@ from journeysim.report.event_log import (
     format_utc_timestamp,
     scan_steps,
 )
-from journeysim.report.roster import build_roster_table
+from journeysim.roster.tables import build_roster_table
 from journeysim.scenario import Option
 from journeysim.tables import write_csv
 

@@ -9,7 +9,8 @@ from typing import Any, TypeVar
 
 from journeysim.journey import format_day_key
 from journeysim.language import Language, _, use_language
-from journeysim.scenario import load_scenario, write_shifts as write_into_map
+from journeysim.roster.map_file import write_shifts as write_into_map
+from journeysim.scenario import load_scenario
 
 _Answer = TypeVar("_Answer")
 
@@ -59,6 +60,6 @@ def write_shifts(scenario: Path, patches: Mapping[str, Any]) -> tuple[Path, bool
 
     Returns
     -------
-    See `journeysim.scenario.write_shifts`.
+    See `journeysim.roster.map_file.write_shifts`.
     """
     return write_into_map(Path(load_scenario(scenario).baseline_option.journey.file), patches)

@@ -11,10 +11,10 @@ from journeysim.answer import SERVICE_LEVEL, Run, open_run, run_scenario
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
 from journeysim.language import _, join_sentences
+from journeysim.roster.targets import find_file_groups, find_serving_groups
 from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.search.ranking import claim_unique_name, reload_scenario
-from journeysim.search.staffing.targets import find_file_groups, find_serving_groups
 from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"

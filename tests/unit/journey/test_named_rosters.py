@@ -9,7 +9,7 @@ import pytest
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, list_daily_work, load_journey
-from journeysim.scenario import merge_roster_leave
+from journeysim.roster.map_file import merge_roster_leave
 
 MONDAY, TUESDAY = date(2027, 2, 1), date(2027, 2, 2)
 MAP = """\

@@ -13,7 +13,8 @@ from journeysim.answer.recommendation import describe_basis
 from journeysim.branch import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import load_journey
-from journeysim.scenario import load_scenario, scenario_from_journey, write_shifts
+from journeysim.roster.map_file import write_shifts
+from journeysim.scenario import load_scenario, scenario_from_journey
 from journeysim.search.ranking import reload_scenario
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 

@@ -4,6 +4,7 @@ import pytest
 from tests.support.back_office import HIRE, make_claims
 
 from journeysim import InputError, load_scenario, run, what_if
+from journeysim.roster.targets import resolve_targets
 from journeysim.running import Execution
 from journeysim.running.tasks import build_market_task
 from journeysim.scenario import scenario_from_journey
@@ -18,7 +19,6 @@ from journeysim.search import (
     usual_metric,
 )
 from journeysim.search.golden_point import build_improvement_scenario, price_improvements
-from journeysim.search.staffing.targets import resolve_targets
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 ONE_JOB = Execution(jobs=1)

@@ -14,7 +14,9 @@ from journeysim.branch import (
 )
 from journeysim.files import to_yaml
 from journeysim.journey import find_typical_duties, format_calendar, parse_journey
-from journeysim.report.roster import build_roster_table, build_roster_week, render_weekly_roster
+from journeysim.roster.tables import build_roster_table
+from journeysim.roster.wall_page import render_weekly_roster
+from journeysim.roster.week import build_roster_week
 from journeysim.scenario.scenario_loader import parse_scenario
 
 MONDAY = date(2027, 3, 1)

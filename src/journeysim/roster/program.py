@@ -21,9 +21,9 @@ import numpy as np
 
 from journeysim.errors import JourneySimError
 from journeysim.journey import RosterViolation
-from journeysim.search.staffing.curves import StaffingCurves
-from journeysim.search.staffing.roster_problem import NamedWorker, RosterPlan, RosterProblem, ShiftAssignments
-from journeysim.search.staffing.shifts import SATURDAY, PlannedShift, Roster, is_late_shift
+from journeysim.roster.curves import StaffingCurves
+from journeysim.roster.roster_problem import NamedWorker, RosterPlan, RosterProblem, ShiftAssignments
+from journeysim.roster.shifts import SATURDAY, PlannedShift, Roster, is_late_shift
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 _TIME_LIMIT_S = 60.0

@@ -1,4 +1,4 @@
-"""Shift optimisation, which finds the cheapest shifts that meet every touchpoint's service target.
+"""``journeysim roster``: the cheapest shifts that meet every touchpoint's service target.
 
 - ``targets``: service-level targets, and the staff groups that serve each touchpoint.
 - ``shifts``: allowed shifts and breaks, and the day types that need their own shifts.
@@ -6,20 +6,23 @@
 - ``roster_problem``: the inputs and results of roster planning, including named employees.
 - ``program``: the integer program that finds the cheapest roster.
 - ``search``: `staff`, which alternates between solving the program and simulating its roster.
-- ``findings``: what the search recommends.
+- ``findings``: what the search recommends, and ``summary``: the same in words.
+- ``map_file``: writing the shifts into the map's file.
+- ``week``: who works when in a week, which ``wall_page`` prints. ``tables``: an option's roster in a report.
+
+`staff` and its arguments are public as part of `journeysim.search`.
 """
 
 from journeysim.journey import RosterViolation
-from journeysim.search.staffing.curves import ExtraShift, propose_extra_shifts
-from journeysim.search.staffing.roster_problem import Illness, RosterPlan, Staffing
-from journeysim.search.staffing.search import staff
-from journeysim.search.staffing.shifts import RosterDayKind, ShiftRule, classify_days
-from journeysim.search.staffing.targets import Target, find_file_groups, suggest_headcounts
+from journeysim.roster.curves import ExtraShift, propose_extra_shifts
+from journeysim.roster.roster_problem import Illness, RosterPlan, Staffing
+from journeysim.roster.search import staff
+from journeysim.roster.shifts import ShiftRule, classify_days
+from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 
 __all__ = [
     "ExtraShift",
     "Illness",
-    "RosterDayKind",
     "RosterPlan",
     "RosterViolation",
     "ShiftRule",

@@ -10,7 +10,7 @@ from python_calamine import load_workbook
 
 from journeysim.errors import InputError
 from journeysim.journey import get_step_value, load_journey
-from journeysim.report import write_weekly_roster
+from journeysim.roster.wall_page import write_weekly_roster
 
 MONDAY = date(2027, 2, 1)
 MAP = """\

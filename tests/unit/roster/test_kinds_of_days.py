@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 
 from journeysim.journey import parse_journey
-from journeysim.search.staffing import classify_days
+from journeysim.roster import classify_days
 
 MAP = """\
 journey: Branch

@@ -37,9 +37,8 @@ from journeysim.journey import (
     parse_weekdays,
 )
 from journeysim.language import gettext_noop
-from journeysim.search.ranking import serialise_folder
-from journeysim.search.staffing.curves import StaffOnDuty
-from journeysim.search.staffing.shifts import (
+from journeysim.roster.curves import StaffOnDuty
+from journeysim.roster.shifts import (
     SATURDAY,
     PlannedShift,
     Roster,
@@ -49,7 +48,7 @@ from journeysim.search.staffing.shifts import (
     is_late_shift,
     list_allowed_shifts,
 )
-from journeysim.search.staffing.targets import ServingGroups, Target, find_serving_groups
+from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
@@ -574,7 +573,7 @@ class Staffing:
         return {
             "scenario": self.run.scenario.name,
             **self.run.scenario.scale_document,
-            "run": serialise_folder(self.run.folder),
+            "run": self.run.folder and str(self.run.folder),
             "seed": self.run.scenario.seed,
             "currency": self.journey.currency or None,
             "meets_targets": not self.missed,

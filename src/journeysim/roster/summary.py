@@ -4,31 +4,36 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
-
-from rich.cells import cell_len
+from datetime import timedelta
+from pathlib import Path
 
 from journeysim.answer import Terms, list_map_warnings, phrase_findings
+from journeysim.answer.recommendation import for_a_year, format_horizon
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
-from journeysim.cli.search_texts import format_horizon
 from journeysim.errors import format_report_hint
 from journeysim.journey import (
+    Journey,
     format_day_key,
     format_span,
     list_queue_rules,
 )
 from journeysim.language import (
     _,
+    get_language,
     join_names,
     join_sentences,
     join_with_commas,
     translate_lazy,
     translate_name,
 )
+from journeysim.roster import find_file_groups, suggest_headcounts
+from journeysim.roster.findings import find_roster_answer, find_solver_gap
+from journeysim.roster.map_file import write_shifts
+from journeysim.roster.roster_problem import Staffing
+from journeysim.roster.search import DEFAULT_REPLICATIONS
+from journeysim.roster.wall_page import write_weekly_roster
 from journeysim.scenario import Scenario
-from journeysim.search import DEFAULT_REPLICATIONS, Staffing, for_a_year
-from journeysim.search.staffing import find_file_groups, suggest_headcounts
-from journeysim.search.staffing.findings import find_roster_answer, find_solver_gap
-from journeysim.text_tables import DataTable, format_labelled
+from journeysim.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.units import format_duration
 
 ROSTER_PAGE = "week.html"
@@ -193,7 +198,11 @@ def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
 def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
     """Yield the lines that list the proposed shifts for each day type."""
     width = max(
-        (cell_len(translate_name(shift.group)) for roster in staffing.rosters.values() for shift in roster),
+        (
+            measure_display_width(translate_name(shift.group))
+            for roster in staffing.rosters.values()
+            for shift in roster
+        ),
         default=0,
     )
     for kind in staffing.kinds:
@@ -205,5 +214,31 @@ def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
             times = _("{n} x {hours}").format(n=people, hours=entry["hours"])
             times += _(", break {times}").format(times=entry["between"]) if "between" in entry else ""
             group = translate_name(shift.group)
-            lines.append(f"  {group}{' ' * (width - cell_len(group))}  {times}")
+            lines.append(f"  {group}{' ' * (width - measure_display_width(group))}  {times}")
         yield lines if len(lines) > 1 else [_("{days}: no extra shifts").format(days=lines[0])]
+
+
+def write_planned_week(
+    staffing: Staffing, path: Path, previous: Journey | None, *, from_monday: bool
+) -> Path:
+    """Write the proposed roster of the first planned week, marking its changes from a ``previous`` map."""
+    first = staffing.kinds[0].dates[0]
+    first -= timedelta(days=first.weekday() if from_monday else 0)
+    notes = list_roster_warnings(staffing)
+    return write_weekly_roster(staffing.journey, first, path, get_language(), before=previous, notes=notes)
+
+
+def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
+    """Write proposed staff shifts into a journey map file and return a message naming the file."""
+    if staffing.keeps_today:
+        return _("Nothing was written, because today's roster should be kept")
+    path, in_place = write_shifts(path, staffing.patches)
+    message = (
+        _("Written to {path}")
+        if in_place
+        else _(
+            "The original file could not be edited, so the whole map was written to {path}, without its "
+            "comments"
+        )
+    )
+    return message.format(path=path)

@@ -19,10 +19,10 @@ import polars as pl
 
 from journeysim.answer import run_scenario
 from journeysim.journey import Span
+from journeysim.roster.shifts import RosterDayKind, classify_days
+from journeysim.roster.targets import ServingGroups, Target, find_serving_groups, resolve_targets
 from journeysim.running import Execution
 from journeysim.scenario import Option, Scenario
-from journeysim.search.staffing.shifts import RosterDayKind, classify_days
-from journeysim.search.staffing.targets import ServingGroups, Target, find_serving_groups, resolve_targets
 from journeysim.units import HALF_HOUR_MIN, FloatArray, IntArray, format_time
 
 STAFFING_LEVELS = (-1, 0, 1, 2, 4)

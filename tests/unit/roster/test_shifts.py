@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from journeysim.errors import InputError
-from journeysim.search import ShiftRule, Target, parse_lengths
-from journeysim.search.staffing.shifts import (
+from journeysim.roster.shifts import (
     PlannedShift,
     compute_headcount,
     list_allowed_shifts,
     list_open_slots,
 )
-from journeysim.search.staffing.targets import parse_target
+from journeysim.roster.targets import parse_target
+from journeysim.search import ShiftRule, Target, parse_lengths
 
 DAY = ((540, 1020),)
 

@@ -14,17 +14,18 @@ from tests.support.roster_check import find_violations
 
 from journeysim.answer import describe_basis, run
 from journeysim.branch import OpenDay
-from journeysim.cli.staffing_text import format_staffing
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey
+from journeysim.roster import RosterViolation
+from journeysim.roster.curves import flag_steps_within_target
+from journeysim.roster.map_file import clear_planned_days, write_shifts
+from journeysim.roster.roster_problem import RosterSettings, list_workers, read_current_roster
+from journeysim.roster.search import _RosterSearch
+from journeysim.roster.shifts import build_single_date_kinds
+from journeysim.roster.summary import format_staffing
 from journeysim.running import Execution
-from journeysim.scenario import clear_planned_days, what_if, write_shifts
+from journeysim.scenario import what_if
 from journeysim.search import Illness, ShiftRule, Staffing, Target, staff
-from journeysim.search.staffing import RosterViolation
-from journeysim.search.staffing.curves import flag_steps_within_target
-from journeysim.search.staffing.roster_problem import RosterSettings, list_workers, read_current_roster
-from journeysim.search.staffing.search import _RosterSearch
-from journeysim.search.staffing.shifts import build_single_date_kinds
 
 MAP = """\
 journey: High Street

@@ -27,24 +27,16 @@ from journeysim.journey import (
     merge_overlapping_sets,
 )
 from journeysim.language import Language, _, get_language, lazy_format, use_language, without_labels
-from journeysim.running import DEFAULT_EXECUTION, Execution
-from journeysim.scenario import (
-    Option,
-    Scenario,
-    clear_planned_days,
-    derive_fresh_seed,
-    merge_roster_leave,
-    what_if,
-)
-from journeysim.search.staffing.curves import (
+from journeysim.roster.curves import (
     StaffingCurves,
     correct_curves,
     count_by_slot,
     flag_steps_within_target,
     measure_curves,
 )
-from journeysim.search.staffing.program import solve_cheapest_roster
-from journeysim.search.staffing.roster_problem import (
+from journeysim.roster.map_file import clear_planned_days, merge_roster_leave
+from journeysim.roster.program import solve_cheapest_roster
+from journeysim.roster.roster_problem import (
     SHIFTS_FOUND,
     TODAY,
     Illness,
@@ -57,7 +49,7 @@ from journeysim.search.staffing.roster_problem import (
     merge_plans,
     read_current_roster,
 )
-from journeysim.search.staffing.shifts import (
+from journeysim.roster.shifts import (
     Roster,
     RosterDayKind,
     ShiftRule,
@@ -65,7 +57,7 @@ from journeysim.search.staffing.shifts import (
     classify_days,
     list_allowed_shifts,
 )
-from journeysim.search.staffing.targets import (
+from journeysim.roster.targets import (
     Target,
     check_file_groups,
     find_always_staffed,
@@ -73,6 +65,8 @@ from journeysim.search.staffing.targets import (
     find_serving_groups,
     resolve_targets,
 )
+from journeysim.running import DEFAULT_EXECUTION, Execution
+from journeysim.scenario import Option, Scenario, derive_fresh_seed, what_if
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.units import FloatArray
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from journeysim.cli.staffing_text import format_staffing
 from journeysim.journey import parse_journey
+from journeysim.roster.summary import format_staffing
 from journeysim.running.execution import Execution
 from journeysim.search import ShiftRule, Target, staff
 

@@ -11,11 +11,11 @@ import numpy as np
 import pytest
 
 from journeysim.journey import RosterViolation
+from journeysim.roster.curves import StaffingCurves
+from journeysim.roster.program import IntegerProgram, solve_cheapest_roster
+from journeysim.roster.roster_problem import NamedWorker, RosterPlan, RosterProblem
+from journeysim.roster.shifts import PlannedShift, RosterDayKind, list_allowed_shifts
 from journeysim.search import ShiftRule
-from journeysim.search.staffing.curves import StaffingCurves
-from journeysim.search.staffing.program import IntegerProgram, solve_cheapest_roster
-from journeysim.search.staffing.roster_problem import NamedWorker, RosterPlan, RosterProblem
-from journeysim.search.staffing.shifts import PlannedShift, RosterDayKind, list_allowed_shifts
 
 DAY, MONDAY = ((540, 1020),), date(2027, 2, 1)
 COST = {"clerks": 25.0, "advisers": 35.0}

@@ -11,7 +11,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer import run
 from journeysim.journey import find_typical_duties, load_journey
 from journeysim.report import export, write_workbook
-from journeysim.report.roster import build_roster_table, build_wall_roster
+from journeysim.roster.tables import build_roster_table, build_wall_roster
 from journeysim.scenario import what_if
 
 MAP = """\

@@ -10,16 +10,17 @@ from pathlib import Path
 import pytest
 from tests.support.commands import journeysim
 
-from journeysim.cli.staffing_text import format_staffing
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, parse_journey
 from journeysim.language import use_language
+from journeysim.roster import RosterPlan
+from journeysim.roster.map_file import write_shifts
+from journeysim.roster.shifts import PlannedShift
+from journeysim.roster.summary import format_staffing
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
-from journeysim.scenario import load_scenario, write_shifts
+from journeysim.scenario import load_scenario
 from journeysim.search import ShiftRule, Staffing, Target, staff
-from journeysim.search.staffing import RosterPlan
-from journeysim.search.staffing.shifts import PlannedShift
 from journeysim.statistics import Estimate
 
 MAP = """\

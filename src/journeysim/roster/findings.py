@@ -9,7 +9,7 @@ from typing import Final, Literal
 from journeysim.answer import Finding
 from journeysim.answer.decision.records import Count, EnteredMoney, Share
 from journeysim.journey import format_span
-from journeysim.search.staffing.roster_problem import TODAY, RosterPlan, Staffing
+from journeysim.roster.roster_problem import TODAY, RosterPlan, Staffing
 
 
 def find_roster_answer(staffing: Staffing) -> Iterator[Finding]:
