@@ -25,7 +25,7 @@ from PIL import Image
 from playwright.sync_api import FloatRect, Page, sync_playwright
 
 from journeysim.answer.finished_run import run
-from journeysim.cli.printed_answer import format_answer
+from journeysim.cli.texts.answer import format_answer
 from journeysim.explore import Explorer
 from journeysim.explore.live import LivePage
 from journeysim.journey import load_journey

@@ -24,7 +24,7 @@ from unittest.mock import patch
 import numpy as np
 
 import journeysim
-from journeysim.answer.uncertainty import GainDistribution
+from journeysim.answer.estimates.uncertainty import GainDistribution
 from journeysim.market import (
     OURS,
     MarketOption,

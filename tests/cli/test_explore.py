@@ -13,7 +13,7 @@ from tests.support.commands import journeysim
 from tests.support.pages.explore_page import NO_MARKET_MAP, TINY_MAP
 from tests.support.pages.small_lesson import SMALL_LESSON
 
-from journeysim.cli.explore_command import prepare_linked_page
+from journeysim.cli.commands.explore import prepare_linked_page
 from journeysim.pages.server import PageServer
 
 

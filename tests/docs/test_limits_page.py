@@ -74,7 +74,7 @@ CONSTANTS = {
         1,
     ),
     "Open days of a case shown": "teach.lesson_numbers._MAX_CASE_DAYS",
-    "Processes (`--jobs`)": "cli.commands.JobsOption",
+    "Processes (`--jobs`)": "cli.commands.runs.JobsOption",
     "Numbers typed in answer to `new`": "cli.starter_map._MAX_ANSWER",
     "Offline `explore` page, kB": ("explore.offline.MAX_OFFLINE_BYTES", 1000),
     "Slider settings in that page": "explore.offline._MAX_SETTINGS",

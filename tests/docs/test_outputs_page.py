@@ -14,8 +14,8 @@ from tests.support.commands import journeysim
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.answer.named_tables import list_table_names
-from journeysim.cli import commands
+from journeysim.answer.tables.by_name import list_table_names
+from journeysim.cli.commands import runs as commands
 from journeysim.report import export
 from journeysim.report.exports import TABLES
 from journeysim.scenario.scenario_loader import parse_scenario

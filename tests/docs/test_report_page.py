@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from tests.conftest import ROOT
 
-from journeysim.report.chain_parts import MAX_DIFFERENT_OPTIONS
-from journeysim.report.page import MIN_OPTIONS_FOR_OVERVIEW
+from journeysim.report.html.chain_parts import MAX_DIFFERENT_OPTIONS
+from journeysim.report.html.page import MIN_OPTIONS_FOR_OVERVIEW
 from journeysim.running.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from journeysim.cli.printed_tables import TableRequest
+from journeysim.cli.texts.tables import TableRequest
 
 
 def format_run_tables(run) -> str:

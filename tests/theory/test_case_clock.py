@@ -11,7 +11,7 @@ from tests.support.case_maps import BEHAVIOUR, record_cases
 from tests.theory.test_open_cases import assert_mean
 
 import journeysim
-from journeysim.answer.backlog_peaks import list_backlog_peaks
+from journeysim.answer.estimates.backlog_peaks import list_backlog_peaks
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 col = pl.col

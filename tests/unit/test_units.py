@@ -9,11 +9,11 @@ from python_calamine import CalamineWorkbook
 from tests.support.printed import format_run_tables
 from tests.support.synthetic_runs import make_run
 
-from journeysim.cli.printed_answer import format_answer
+from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 from journeysim.report import write_workbook
-from journeysim.report.notebook import notebook_html
-from journeysim.report.page import report_html
+from journeysim.report.html.notebook import notebook_html
+from journeysim.report.html.page import report_html
 from journeysim.units import format_duration
 
 

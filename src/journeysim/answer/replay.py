@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 import polars as pl
 
-from journeysim.answer.comparable_metrics import make_metrics_comparable
+from journeysim.answer.estimates.comparable_metrics import make_metrics_comparable
 from journeysim.branch import Metric, OwnRules
 from journeysim.errors import InputError, format_shell_command
 from journeysim.language import lazy_format

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import Literal
 
-from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.records import Finding, Verdict
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.compared_run import ComparedRun
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
 
 VariantVerdict = Literal["same", "differs", "unclear", "no_choice"]

@@ -15,8 +15,8 @@ from math import isnan, nan
 import numpy as np
 
 from journeysim.answer import compute_very_satisfied_share
-from journeysim.answer.comparable_metrics import compute_metric_factors, get_comparable_metric
-from journeysim.answer.uncertainty import GainDistribution
+from journeysim.answer.estimates.comparable_metrics import compute_metric_factors, get_comparable_metric
+from journeysim.answer.estimates.uncertainty import GainDistribution
 from journeysim.branch import UNSERVED_OUTCOME_NAMES, Metric
 from journeysim.explore.pool import WarmUp
 from journeysim.explore.preview import QUEUE_STEP_MIN, Preview, average_metrics, summarise_replications

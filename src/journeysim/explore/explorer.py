@@ -14,7 +14,7 @@ from functools import cache, partial
 from numbers import Integral
 from typing import Any, Self
 
-from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
+from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
 from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.explore.estimates import build_branch_figures
 from journeysim.explore.evaluation import Evaluation

@@ -7,8 +7,8 @@ from math import isnan, nan
 
 import numpy as np
 
-from journeysim.answer.backlogs import find_overloads
-from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.answer.estimates.backlogs import find_overloads
+from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.branch import Metric, format_exit_name
 from journeysim.branch.cases.delays import count_calendar_days
 from journeysim.explore.delays import Delay, list_delays

@@ -17,7 +17,7 @@ from xml.sax.saxutils import quoteattr
 import polars as pl
 
 from journeysim.answer import MetricKey, OptionResult, Run, VariantComparison
-from journeysim.answer.named_tables import (
+from journeysim.answer.tables.by_name import (
     RECORD_TABLES,
     REPLAYED_TABLES,
     RESULT_TABLES,

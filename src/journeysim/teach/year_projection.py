@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.answer import Run, get_samples, run
-from journeysim.answer.results import summarise_options
-from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
+from journeysim.answer.estimates.results import summarise_options
+from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop

@@ -21,7 +21,7 @@ import polars as pl
 import xlsxwriter
 
 from journeysim import examples
-from journeysim.cli import new_branch
+from journeysim.cli.commands import new as new_branch
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 from tests.support.market.maps import write_market

@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 import journeysim
+from journeysim.answer.estimates.uncertainty import GainDistribution
 from journeysim.answer.recommendation import describe_payoff
-from journeysim.answer.uncertainty import GainDistribution
 from journeysim.market.money import CustomerLedger
 from journeysim.market.parameters.behaviour import MoneyRules
 from journeysim.report import report_html

@@ -9,10 +9,10 @@ import pytest
 
 import journeysim
 from journeysim.answer import build_headline_table, decide, recommend_option
-from journeysim.cli.printed_answer import format_answer
-from journeysim.cli.search_texts import format_selection
+from journeysim.cli.texts.answer import format_answer
+from journeysim.cli.texts.searches import format_selection
 from journeysim.errors import InputError
-from journeysim.report.first_page import build_first_page
+from journeysim.report.html.first_page import build_first_page
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, golden, select, sensitivity, usual_lead, usual_metric

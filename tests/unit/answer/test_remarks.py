@@ -10,6 +10,7 @@ import pytest
 from tests.support.market.small_markets import make_scenario
 from tests.support.small_branch import small_scenario
 
+from journeysim.answer.estimates.results import Comparison, MetricKey, OptionResult
 from journeysim.answer.remarks import (
     SET_BY_SCENARIO,
     SourceKind,
@@ -19,7 +20,6 @@ from journeysim.answer.remarks import (
     describe_option_costs,
     estimate_realised_fraction,
 )
-from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.files import to_yaml
 from journeysim.language import lazy_format
 from journeysim.market import OVERRIDE_SOURCE, PRESETS

@@ -14,7 +14,7 @@ from tests.support.records.random_logs import generate_log
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.calibration.estimation.arrival_rates import fit_arrivals
 from journeysim.calibration.maps.usual_rosters import infer_shifts
-from journeysim.cli.record_texts import format_fit
+from journeysim.cli.texts.records import format_fit
 from journeysim.errors import InputError
 from journeysim.journey import format_span, load_journey
 from journeysim.journey.calendar.days import parse_spans

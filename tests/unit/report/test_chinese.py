@@ -13,7 +13,8 @@ from python_calamine import CalamineWorkbook
 
 from journeysim import run
 from journeysim.language import get_translations, lazy_format
-from journeysim.report import journey_picture, report_html, write_workbook
+from journeysim.report import report_html, write_workbook
+from journeysim.report.html import journey_picture
 from journeysim.scenario.scenario_loader import parse_scenario
 
 SCENARIO = """\

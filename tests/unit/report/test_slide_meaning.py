@@ -19,7 +19,7 @@ from journeysim.report.drawing.shapes import Outline, TextBlock
 from journeysim.report.drawing.slide import lay_out_slide
 from journeysim.report.drawing.slide.band import EXIT_COLOURS, OPEN_COLOUR
 from journeysim.report.drawing.tally import Part
-from journeysim.report.journey_picture import render_journey_picture
+from journeysim.report.html.journey_picture import render_journey_picture
 from journeysim.statistics import Estimate
 from journeysim.tones import BETTER, WORSE
 

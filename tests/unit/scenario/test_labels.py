@@ -7,7 +7,7 @@ from tests.support.printed import format_run_tables
 
 import journeysim
 from journeysim.answer import build_detail_tables, has_assumed_rivals
-from journeysim.cli.printed_answer import format_answer
+from journeysim.cli.texts.answer import format_answer
 from journeysim.errors import InputError
 from journeysim.examples import SHIPPED_DIR
 from journeysim.journey import collect_map_texts, parse_journey

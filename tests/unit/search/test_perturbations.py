@@ -14,7 +14,7 @@ from tests.support.market.maps import MAP, SCENARIO, write_market
 from tests.support.small_branch import small_scenario
 from tests.support.synthetic_runs import make_run
 
-from journeysim.answer.results import Comparison
+from journeysim.answer.estimates.results import Comparison
 from journeysim.files import to_yaml
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from journeysim.search.golden_point import (

@@ -9,11 +9,15 @@ from typing import Final, Literal
 
 import numpy as np
 
-from journeysim.answer.comparison import MIN_CUSTOMER_CHANGE, SATISFIED_VISITS, SERVICE_LEVEL
 from journeysim.answer.decision.records import Count, Finding, Key, Minutes, Share
-from journeysim.answer.effects import MEAN_WAIT, SATISFACTION_THRESHOLD, compute_noticeable_wait_rise
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.comparison import MIN_CUSTOMER_CHANGE, SATISFIED_VISITS, SERVICE_LEVEL
+from journeysim.answer.estimates.effects import (
+    MEAN_WAIT,
+    SATISFACTION_THRESHOLD,
+    compute_noticeable_wait_rise,
+)
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.journey import Journey, get_required_break_min
 from journeysim.journey.checks.own_shifts import (
     count_staff_outside_hours,

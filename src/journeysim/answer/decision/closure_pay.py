@@ -8,7 +8,7 @@ from functools import lru_cache
 from itertools import pairwise
 
 from journeysim.answer.decision.records import Finding
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch import compute_daily_staff_cost
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey

@@ -11,9 +11,9 @@ from journeysim.answer.decision.assessment import (
 )
 from journeysim.answer.decision.records import Choice, Finding, Verdict
 from journeysim.answer.decision.staff_time import FreedTime, compute_annual_cost, find_freed_time
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Exclusion, Scorecard
-from journeysim.answer.workloads import STAFF_MINUTES
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.answer.estimates.workloads import STAFF_MINUTES
 
 Options = Sequence[OptionResult]
 

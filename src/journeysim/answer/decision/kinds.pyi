@@ -5,7 +5,6 @@ from collections.abc import Mapping
 from datetime import date
 from typing import Literal, Protocol, overload
 
-from journeysim.answer.break_even import BreakEven
 from journeysim.answer.decision.records import (
     Change,
     Count,
@@ -16,9 +15,10 @@ from journeysim.answer.decision.records import (
     Money,
     Share,
 )
-from journeysim.answer.effects import MetricEffect
-from journeysim.answer.uncertainty import Spread
-from journeysim.answer.workloads import Levels
+from journeysim.answer.estimates.break_even import BreakEven
+from journeysim.answer.estimates.effects import MetricEffect
+from journeysim.answer.estimates.uncertainty import Spread
+from journeysim.answer.estimates.workloads import Levels
 from journeysim.branch.measured_numbers import MeasurementComparison
 from journeysim.journey.checks.duties import RosterViolation
 from journeysim.journey.schema.model import Journey

@@ -6,11 +6,16 @@ import math
 from collections.abc import Iterable, Iterator
 from typing import Literal
 
-from journeysim.answer.backlogs import find_teams
-from journeysim.answer.comparison import CLOSED_IN_TIME, SATISFIED_CUSTOMERS, SATISFIED_VISITS, SUCCESS_RATE
 from journeysim.answer.decision.records import Count, Finding, Key, Share
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.backlogs import find_teams
+from journeysim.answer.estimates.comparison import (
+    CLOSED_IN_TIME,
+    SATISFIED_CUSTOMERS,
+    SATISFIED_VISITS,
+    SUCCESS_RATE,
+)
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.journey import join_path
 from journeysim.scenario import Scenario, list_journeys
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 import polars as pl
 
 from journeysim.answer.decision.records import Finding, Money
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market import OURS
 from journeysim.running import RunData
 

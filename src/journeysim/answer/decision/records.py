@@ -8,11 +8,11 @@ from datetime import date
 from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from journeysim.answer.break_even import BreakEven
-from journeysim.answer.effects import MetricEffect
-from journeysim.answer.scorecard import Exclusion
-from journeysim.answer.uncertainty import PayoffVerdict, Spread
-from journeysim.answer.workloads import Levels
+from journeysim.answer.estimates.break_even import BreakEven
+from journeysim.answer.estimates.effects import MetricEffect
+from journeysim.answer.estimates.scorecard import Exclusion
+from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
+from journeysim.answer.estimates.workloads import Levels
 from journeysim.language import LazyMessage
 from journeysim.scenario import Scenario
 from journeysim.statistics import finite_or_none

@@ -6,10 +6,14 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
-from journeysim.answer.comparison import MAX_MEASURED_PRICE_RISE, MIN_CUSTOMER_CHANGE, MIN_SHARE_CHANGE
 from journeysim.answer.decision.records import Count, Finding, Share
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.comparison import (
+    MAX_MEASURED_PRICE_RISE,
+    MIN_CUSTOMER_CHANGE,
+    MIN_SHARE_CHANGE,
+)
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch import compare_slots
 from journeysim.market import OURS
 from journeysim.scenario import Option

@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
-from journeysim.answer.comparison import CUSTOMERS
 from journeysim.answer.decision.records import Count, Finding, Key
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.comparison import CUSTOMERS
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.parameters.state_schema import CustomerState
 from journeysim.scenario import Scenario
 

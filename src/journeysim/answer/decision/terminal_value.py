@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from journeysim.answer.comparison import NPV
 from journeysim.answer.decision.records import Finding, Money
-from journeysim.answer.scorecard import Scorecard
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 
 _MAX_REVERSALS = 3

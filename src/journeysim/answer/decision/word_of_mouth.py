@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.answer.comparison import CUSTOMERS, NPV
 from journeysim.answer.decision.links import MEAN_WAIT, get_hazard_ratio
 from journeysim.answer.decision.records import Finding, Share
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard
-from journeysim.answer.uncertainty import GainDistribution, Spread
+from journeysim.answer.estimates.comparison import CUSTOMERS, NPV
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.uncertainty import GainDistribution, Spread
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS
 
 _BY_WORD_OF_MOUTH = {CUSTOMERS: "customers_by_word_of_mouth", NPV: "npv_by_word_of_mouth"}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.answer.break_even import BreakEven, BreakEvenStatus, compute_effect_size
+from journeysim.answer.estimates.break_even import BreakEven, BreakEvenStatus, compute_effect_size
 from journeysim.answer.wording.figures import FormattedRange
 from journeysim.language import _, gettext_noop
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping
 
+from journeysim.answer.estimates.workloads import MIN_WORKLOAD_CHANGE, Levels
 from journeysim.answer.wording.phrases import Phrase, join_clauses
-from journeysim.answer.workloads import MIN_WORKLOAD_CHANGE, Levels
 from journeysim.language import _, gettext_noop
 
 

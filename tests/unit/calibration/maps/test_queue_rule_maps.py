@@ -12,7 +12,7 @@ from tests.support.records.ruled_branch import RuledBranch, write_log
 import journeysim as js
 from journeysim.calibration import build_verdict, maps_from_log, predict_days
 from journeysim.calibration.maps.merge_edits import merge_map
-from journeysim.cli.record_texts import format_fit
+from journeysim.cli.texts.records import format_fit
 from journeysim.language import use_language
 from journeysim.review.summary import describe_edit_conflicts
 

@@ -8,7 +8,7 @@ from tests.support.records.churning_bank import MAP
 
 import journeysim
 from journeysim.branch import RandomStreams
-from journeysim.cli.printed_answer import format_answer
+from journeysim.cli.texts.answer import format_answer
 from journeysim.market import OURS, apply_parameter_sample, compute_projection_metrics, project_options
 from journeysim.market.projection import month
 from journeysim.market.projection.replication import warm_up_market

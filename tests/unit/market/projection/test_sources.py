@@ -14,7 +14,7 @@ from journeysim.branch import RandomStreams
 from journeysim.market.customers.satisfaction import VisitReaction, update_satisfaction
 from journeysim.market.projection.months_ahead import OptionOutlook
 from journeysim.market.settings import MarketOption
-from journeysim.report.npv_breakdown import explain_npv
+from journeysim.report.html.npv_breakdown import explain_npv
 from journeysim.report.workbook import write_workbook
 
 COUNTS = ("complaints", "public_complaints", "bad_stories", "told_bad", "good_stories", "told_good")

@@ -1,0 +1,10 @@
+"""The figures behind the answer, without any text.
+
+- ``results``: means, confidence intervals and differences from the baseline.
+- ``compared_run``: a run with these estimates, and the metrics observed in a recorded log.
+- ``comparable_metrics``: metrics adjusted for options that admit different customers or open on other days.
+- ``scorecard``: the figures behind every sentence and table of the answer. It builds on ``comparison`` (costs
+  and volumes), ``effects`` (which differences count) and ``uncertainty`` (the distribution of the NPV).
+- ``workloads``, ``backlogs`` and ``backlog_peaks``: the staff's time, and the files that wait for it.
+- ``break_even``: the effect that an option's programmes need in order to pay off.
+"""

@@ -1,0 +1,106 @@
+"""The teams that work on files, whether they keep up, and the durations that are not stable if not."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from journeysim.answer.estimates.comparison import (
+    BACKLOG,
+    BACKLOG_GROWTH,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
+)
+from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.branch import OpenDay, format_exit_name
+from journeysim.journey import Journey, find_overloads as find_planned_overloads
+
+DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION, "turnaround_days_mean")
+_MIN_GROWTH = 0.02
+"""A backlog is level if it changes by less than this fraction of the files done (assumption)."""
+_BUSY, _SATURATED = 0.85, 0.99
+"""A team is overloaded if it is this busy and its backlog clearly grows, or if it is never idle."""
+_LATEST_PASSING_PEAK = 0.8
+"""A backlog that peaks before this fraction of the run is over has stopped growing (assumption)."""
+
+
+@dataclass(frozen=True)
+class Team:
+    """The staff groups that work on the files of some steps, and their backlog."""
+
+    groups: tuple[str, ...]
+    steps: tuple[str, ...]  # the touchpoints at which it works on files, the largest backlog first
+    backlog: float  # mean number of files
+    busy: float  # the highest utilisation of its groups; NaN if that is unknown
+    is_overloaded: bool  # whether it has more files than it can finish
+    growth_per_day: float  # 0 unless it is overloaded, or if cases expire as fast as they pile up
+    excess: float  # the work that it cannot do, as a fraction of what it does; NaN if it does none
+    files_per_day: float  # the files that it finishes
+
+    @property
+    def is_bottleneck(self) -> bool:
+        """Whether files wait for the team because it is very busy, or wait for more than a day."""
+        is_slow = self.busy >= _BUSY or self.backlog > self.files_per_day
+        return self.is_overloaded or (is_slow and self.backlog >= 1)
+
+
+def find_overloads(option: OptionResult, journey: Journey, days: Sequence[OpenDay] = ()) -> Iterator[Team]:
+    """Yield an option's overloaded teams. A team that is clearing its backlog is not one of them."""
+    return (team for team in find_teams(option, journey, days) if team.is_overloaded)
+
+
+def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
+    """Yield the teams that work on files during the simulated ``days``."""
+    work, staff = option.by("work"), option.by("staff")
+    teams: dict[tuple[str, ...], list[str]] = {}
+    for name, point in journey.touchpoints.items():
+        if name in work and point.queue is not None:
+            teams.setdefault(journey.groups_serving(journey.lines_of(point)), []).append(name)
+    for groups, steps in teams.items():
+        steps.sort(key=lambda step: -work[step][BACKLOG].mean)
+        backlog, growth, done = (
+            sum(work[step][metric].mean for step in steps)
+            for metric in (BACKLOG, BACKLOG_GROWTH, "files_per_day")
+        )
+        # With several branches, a group's name follows that of its branch.
+        members = [
+            each for name, each in staff.items() if name in groups or name.partition(": ")[2] in groups
+        ]
+        shares = (each["utilisation"].mean for each in members)
+        busy = max((share for share in shares if not math.isnan(share)), default=math.nan)
+        is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not busy < _BUSY
+        is_growing = growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done)
+        is_stuck = busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done
+        load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
+        peak = work[steps[0]].get("backlog_peak_day")
+        # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
+        if load is None and days and peak is not None and peak.mean < _LATEST_PASSING_PEAK * days[-1].number:
+            is_growing = is_stuck = False
+        # The growth alone understates the excess where cases expire or are withdrawn.
+        excess = load - 1 if load is not None else growth / done if done else math.nan
+        yield Team(
+            groups,
+            tuple(steps),
+            backlog,
+            busy,
+            is_overloaded=is_growing or is_stuck,
+            growth_per_day=growth if is_growing else 0.0,
+            excess=excess,
+            files_per_day=done,
+        )
+
+
+def _find_planned_load(journey: Journey, steps: Sequence[str]) -> float | None:
+    """Return a typical week's work divided by the capacity according to the map, if that is above 1."""
+    overloads = (each for each in find_planned_overloads(journey) if each.weekly_growth_hours)
+    return next((each.load for each in overloads if steps[0] in each.touchpoints), None)
+
+
+def is_rising(key: MetricKey, option: OptionResult, overloads: tuple[Team, ...]) -> bool:
+    """Return whether a metric is a duration that grows with the length of the run."""
+    steps = [step for each in overloads if each.growth_per_day for step in each.steps]
+    if key.scope == "need":
+        rows = (MetricKey("need_funnel", format_exit_name(key.name, step), "cases_per_day") for step in steps)
+        steps = [row.name for row in rows if row in option.estimates]
+    return key.metric in DURATIONS and (key.name in steps if key.scope == "work" else bool(steps))

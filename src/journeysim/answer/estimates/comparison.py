@@ -1,0 +1,443 @@
+"""Comparison of a run's options with the baseline: differences and costs."""
+
+from __future__ import annotations
+
+import math
+from functools import cached_property
+from typing import Literal
+
+import numpy as np
+import polars as pl
+
+from journeysim.answer.estimates.comparable_metrics import (
+    DAILY_NET_VALUE,
+    WEEKS_PER_YEAR,
+    count_open_days_per_year,
+)
+from journeysim.answer.estimates.compared_run import ComparedRun, get_samples
+from journeysim.answer.estimates.results import Comparison, MetricKey, OptionResult
+from journeysim.answer.estimates.uncertainty import GainDistribution, affects_only_money, summarise_gains
+from journeysim.branch import ExpectedVisits
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE, PROGRAMME_COST
+from journeysim.metric_table import METRICS
+from journeysim.scenario import Option, find_option_effect
+from journeysim.statistics import SIGNIFICANCE_LEVEL, Samples, paired_difference
+from journeysim.units import FloatArray
+
+SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
+    "wait_within_target_fraction",
+    "satisfied_fraction",
+    "customers_end",
+)
+ALL_VISIT_SERVICE_LEVEL = "wait_all_within_target_fraction"
+"""The service level over all visits, including those that need no queue."""
+NPV, ABANDONMENT_RATE, SATISFIED_VISITS = "worth_3_years", "reneged_fraction", "good_visits_fraction"
+SERVED = "served_fraction"
+
+MIN_VISIBLE_SHARE = 0.0005
+"""The smallest share worth mentioning."""
+MIN_SHARE_CHANGE = 0.01
+"""The smallest change that is visible in a table of whole percentages."""
+CONTACTS = "contacts_per_case"
+DAYS_TO_RESOLUTION = "days_to_resolution_mean"
+SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
+DAYS_TO_SUCCESS, _STEP_COST = "days_to_success_mean", "step_cost_per_day"
+CLOSED_IN_TIME, ENQUIRIES = "closed_in_time_fraction", "status_enquiries_per_day"
+BACKLOG, BACKLOG_GROWTH = "backlog_mean", "backlog_growth_per_day"
+_METRICS_WITH_OPTION_COSTS = (
+    NPV, NPV_WITH_TERMINAL_VALUE, "worth", DAILY_NET_VALUE, "net_value_per_year", "option_cost_per_year",
+    "option_cost_once",
+)  # fmt: skip
+"""Metrics that contain the costs entered for an option."""
+_MULTI_CONTACT_THRESHOLD = 1.5
+"""Mean contacts per case at or above which options are judged by the number of contacts."""
+_MIN_COST_CHANGE = 0.5
+_STAFF_COST_TOLERANCE = 0.001
+"""Relative changes in staff cost below this value are ignored, being a few minutes of overtime."""
+MIN_CUSTOMER_CHANGE = 0.5
+"""The smallest change in customers a day, or a week, worth mentioning."""
+
+
+RULES_OF_THUMB_PRESET = "Rules of thumb"
+OutputMedium = Literal["terminal", "page"]
+"""Where a text appears. Hints for a terminal name command-line flags, and hints for a page scenario keys."""
+MAX_MEASURED_PRICE_RISE = 0.2
+"""The largest relative price rise whose effect on churn has been studied. Larger rises are never recommended.
+"""
+_MIN_PRICE_CHANGE = 0.0005
+
+
+def get_programme_cost(option: OptionResult) -> float:
+    """Return the annual cost of an option's retention programmes, averaged over three years."""
+    estimate = option.estimates.get(MetricKey(*PROGRAMME_COST))
+    return 0.0 if estimate is None else estimate.mean
+
+
+class OptionComparer:
+    """Helper for comparing what-if options with the baseline.
+
+    Parameters
+    ----------
+    run : a finished run. Its adjusted metrics are used (see `ComparedRun.on_equal_terms`).
+    """
+
+    def __init__(self, run: ComparedRun) -> None:
+        journey = run.scenario.baseline_option.journey
+        self.run = run
+        self.comparable_run = run.on_equal_terms
+        self.options = self.comparable_run.options
+        self.baseline = self.comparable_run.baseline
+        self.others = [option for option in self.options if option is not self.baseline]
+        self.definitions = {option.name: option for option in run.scenario.options}
+        self.has_market = run.scenario.baseline_option.market is not None
+        self.currency = journey.currency
+
+    def get_result(self, name: str | None) -> OptionResult | None:
+        """Return the results of the option with this name, or None if there is no such option."""
+        return next((option for option in self.options if option.name == name), None)
+
+    @cached_property
+    def uses_npv(self) -> bool:
+        """Whether the scenario has the revenue data needed to rank options by net present value.
+
+        The NPV requires margins or outcome values. Without these, every change would show only its cost. Runs
+        saved by earlier versions have no NPV.
+        """
+        margin = self.baseline.metrics.get("margin_per_year")
+        has_money = (margin is not None and margin.mean > 0) or self.has_outcome_values
+        return has_money and NPV in self.baseline.metrics
+
+    @cached_property
+    def has_outcomes(self) -> bool:
+        """Whether the baseline journey map defines outcomes, such as a loan being approved."""
+        successes = self.baseline.metrics.get(SUCCESSES)
+        return successes is not None and not math.isnan(successes.mean)
+
+    @cached_property
+    def has_outcome_values(self) -> bool:
+        """Whether any journey outcome, such as an approved loan, has a monetary value in any option."""
+        return self.has_outcomes and any(
+            abs(option.metrics[OUTCOME_VALUE].mean) > 0 for option in self.options
+        )
+
+    def _compute_step_costs(self, option: OptionResult) -> Samples:
+        """Return the samples of the total cost of the steps in all customer journeys.
+
+        Costs are per `cost_period`, and are zeros if steps are free.
+        """
+        costs = self.sample(option, _STEP_COST)
+        daily = np.nan_to_num(costs.values)
+        return costs.with_values(daily * self._open_days_per_year / self.periods_per_year)
+
+    def _compute_extra_step_cost(self, option: OptionResult) -> float:
+        """Return how much a what-if option changes the total cost of the steps in customer journeys.
+
+        The change is per `cost_period`, and is 0 if it is not significant.
+        """
+        change = paired_difference(self._compute_step_costs(option), self._compute_step_costs(self.baseline))
+        return 0.0 if change.low <= 0 <= change.high else change.difference
+
+    @cached_property
+    def has_multi_contact_cases(self) -> bool:
+        """Whether a customer request, such as a mortgage application, takes several contacts."""
+        contacts = self.baseline.metrics.get(CONTACTS)
+        return contacts is not None and contacts.mean >= _MULTI_CONTACT_THRESHOLD
+
+    def get_comparison(
+        self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
+    ) -> Comparison:
+        """Return the difference in one metric between a what-if option and the baseline.
+
+        The difference is zero if the metric is absent.
+        """
+        comparison = option.comparisons.get(MetricKey(scope, name, metric))
+        return comparison or Comparison(paired_difference(np.zeros(1), np.zeros(1)), math.nan, real=False)
+
+    def get_gain_distribution(self, option: OptionResult, metric: str | None = None) -> GainDistribution:
+        """Return an option's gain over the baseline in each replication.
+
+        The default metric is `market_metric`.
+        """
+        metric = metric or self.market_metric
+        if (option.name, metric) not in self._gain_distributions:
+            gains = (self.sample(option, metric) - self.sample(self.baseline, metric)).values
+            parameter_samples = (
+                self.run.worlds if self.uses_npv else self._drop_money_parameters(self.run.worlds)
+            )
+            customer_changes = [
+                self.get_comparison(option, name).difference for name in (CUSTOMERS, SATISFIED_CUSTOMERS)
+            ]
+            is_money_only = not any(
+                change.difference or change.low < change.high for change in customer_changes
+            )
+            self._gain_distributions[option.name, metric] = summarise_gains(
+                gains,
+                parameter_samples,
+                is_significant=self.get_comparison(option, metric).real,
+                is_money_only=is_money_only,
+                sampling=self.run.scenario.worlds,
+            )
+        return self._gain_distributions[option.name, metric]
+
+    @cached_property
+    def _gain_distributions(self) -> dict[tuple[str, str], GainDistribution]:
+        return {}
+
+    def _drop_money_parameters(self, parameter_samples: pl.DataFrame) -> pl.DataFrame:
+        """Drop the purely financial parameters from a table of sampled parameter values.
+
+        Parameters that affect only money cannot explain customer numbers.
+        """
+        ranges = self.run.scenario.behaviour.behaviour.worlds
+        return parameter_samples.drop(
+            [name for name, paths in ranges.items() if affects_only_money(paths)], strict=False
+        )
+
+    @property
+    def market_metric(self) -> str:
+        """The metric that ranks what-if options in a market simulation.
+
+        It is the NPV, or the number of customers if there are no margins.
+        """
+        return NPV if self.uses_npv else CUSTOMERS
+
+    def is_clearly_better(
+        self, option: OptionResult, other: OptionResult, metric: str, min_difference: float
+    ) -> bool:
+        """Return whether one option significantly beats another, with Bonferroni's correction."""
+        difference = paired_difference(self.sample(option, metric), self.sample(other, metric))
+        return (
+            METRICS[metric].direction * difference.difference >= min_difference
+            and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
+        )
+
+    def sample(self, option: OptionResult, metric: str, scope: str = "all", name: str = "") -> Samples:
+        """Return an option's samples of one metric, on equal terms. They are NaN if it lacks the metric."""
+        return get_samples(self.comparable_run, option.name, metric, scope, name)
+
+    def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
+        """Return the bare values of `sample`."""
+        return self.sample(option, metric).values
+
+    @cached_property
+    def cost_period(self) -> Literal["year", "week", "day"]:
+        """The period for which costs and customer counts are reported.
+
+        This is a year in a market and otherwise a day, or a week if an option has a different number of open
+        days from the baseline.
+        """
+        if self.has_market:
+            return "year"
+        days = len(self.definitions[self.baseline.name].days)
+        differ = any(len(option.days) != days for option in self.run.scenario.options)
+        return "week" if differ and days >= round(self._open_days_per_year / WEEKS_PER_YEAR) else "day"
+
+    @cached_property
+    def periods_per_year(self) -> float:
+        """The number of cost reporting periods (days or weeks) in a year."""
+        return {"year": 1.0, "week": WEEKS_PER_YEAR, "day": self._open_days_per_year}[self.cost_period]
+
+    @property
+    def days_per_period(self) -> float:
+        """The number of business days in one cost reporting period, such as a week.
+
+        The baseline's open days are counted. The value is 1 in a market simulation.
+        """
+        return 1.0 if self.has_market else self._open_days_per_year / self.periods_per_year
+
+    @cached_property
+    def _open_days_per_year(self) -> float:
+        return count_open_days_per_year(self.definitions[self.baseline.name])
+
+    def compute_extra_cost(self, option: OptionResult) -> float:
+        """Return how much more a what-if option costs to run than the baseline.
+
+        The amount is per `cost_period`.
+        """
+        before, after = self.get_definition_pair(option)
+        metric = "staff_cost_per_year" if self.has_market else "staff_cost_per_day"
+        staff = self.get_comparison(option, metric)
+        # A cost that is equal in all replications is certain, even if they are too few for an interval. So is
+        # the cost of a roster change, even though recorded days vary.
+        is_constant = staff.difference.n > 1 and not staff.difference.low < staff.difference.high
+        is_planned = self.run.recorded_days > 0 and self.changes_roster(option)
+        known = staff.real or is_constant or is_planned
+        extra = staff.difference.difference if known else 0.0
+        if abs(extra) < _STAFF_COST_TOLERANCE * self.baseline.metrics[metric].mean:
+            extra = 0.0
+        option_cost = (after.cost_per_year - before.cost_per_year) / self.periods_per_year
+        option_cost += (
+            self._compute_extra_step_cost(option)
+            + get_programme_cost(option)
+            - get_programme_cost(self.baseline)
+        )
+        total = (0.0 if math.isnan(extra) else extra * self.days_per_period) + option_cost
+        return total if abs(total) >= _MIN_COST_CHANGE else 0.0
+
+    def compute_one_off_cost(self, option: OptionResult) -> float:
+        """Return an option's one-off cost minus the baseline's, excluding running costs."""
+        before, after = self.get_definition_pair(option)
+        return after.cost_once - before.cost_once
+
+    def costs_more(self, option: OptionResult) -> bool:
+        """Return whether an option costs more than the baseline.
+
+        The running cost decides first, then the one-off cost.
+        """
+        cost = self.compute_extra_cost(option)
+        return cost > 0 or (cost == 0 and self.compute_one_off_cost(option) > 0)
+
+    def changes_roster(self, option: OptionResult) -> bool:
+        """Return whether a what-if option changes the working hours or queue assignments of paid staff.
+
+        Only staff with an hourly cost count.
+        """
+        before, after = (
+            [
+                (group.count, group.shifts, group.people, group.more, group.serves)
+                for group in definition.journey.staff.values()
+                if group.cost_per_hour
+            ]
+            for definition in self.get_definition_pair(option)
+        )
+        return before != after
+
+    def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
+        """Return the expected weekly visits in a what-if option and in the baseline."""
+        before, after = self.get_definition_pair(option)
+        return after.expected_beside(before)
+
+    def compute_price_changes(self, option: OptionResult) -> dict[str, float]:
+        """Return the relative price change by segment, for the segments whose price an option changes."""
+        before, after = (definition.market for definition in self.get_definition_pair(option))
+        if before is None or after is None:
+            return {}
+        changes = zip(after.segments, (after.prices_beside(before) - 1).tolist(), strict=True)
+        return {segment: change for segment, change in changes if abs(change) >= _MIN_PRICE_CHANGE}
+
+    def compute_mean_price_change(self, option: OptionResult) -> float:
+        """Return the average relative change in the prices that customers pay under an option."""
+        market, changes = self.run.scenario.baseline_option.market, self.compute_price_changes(option)
+        if market is None:
+            return 0.0
+        by_segment = [changes.get(segment, 0.0) for segment in market.segments]
+        return float(np.average(by_segment, weights=market.segment_share))
+
+    def compute_max_price_rise(self, option: OptionResult) -> float:
+        """Return the largest relative price rise of any segment; 0 if no price rises."""
+        return max([0.0, *self.compute_price_changes(option).values()])
+
+    def includes_event(self, option: OptionResult, event: OptionResult) -> bool:
+        """Return whether a what-if option incorporates an external event, such as a rival's new branch.
+
+        The option must make all the changes that the event makes. The changes must apply over the same
+        period.
+        """
+        written = self.run.scenario.resolved["options"]
+        ours, others = (written.get(each.name, {}) for each in (option, event))
+        changes, removed = others.get("set", {}), others.get("remove", ())
+        return (
+            all(ours.get("set", {}).get(path) == value for path, value in changes.items())
+            and {*removed} <= {*ours.get("remove", ())}
+            and (not (changes or removed) or ours.get("period") == others.get("period"))
+        )
+
+    def displaces_customers(self, option: OptionResult) -> bool:
+        """Return whether an option makes customers find the branch closed or fully booked."""
+        expected = self.get_expected_visits(option)
+        return float((expected.missed + expected.unbooked).sum()) >= MIN_CUSTOMER_CHANGE
+
+    def turns_customers_away(self, option: OptionResult) -> bool:
+        """Return whether an option causes some customers not to visit at all."""
+        return self.get_expected_visits(option).turned_away >= MIN_CUSTOMER_CHANGE
+
+    def count_customers(self, option: OptionResult) -> float:
+        """Return the number of customers who visit per reporting period, such as a day or a week.
+
+        The period is `cost_period`. The result is NaN in a market simulation, or if cases take several
+        visits.
+        """
+        contacts = option.metrics.get("contacts_per_case")
+        if self.has_market or (contacts is not None and contacts.mean > 1):
+            return math.nan
+        return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
+
+    def get_demand_reference(self, option: OptionResult) -> OptionResult:
+        """Return the option if it significantly changes the number of visits, otherwise the baseline."""
+        visits = "visits_per_day"
+        differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
+        return option if differs else self.baseline
+
+    def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
+        """Return an option's results before any correction for customers who could not visit."""
+        return next(result for result in self.run.options if result.name == option.name)
+
+    def count_unserved(self, option: OptionResult) -> float:
+        """Return the number of unserved customers per reporting period, such as a day or a week.
+
+        The period is `cost_period`. Only customers who arrive are counted.
+        """
+        served = self.get_unadjusted_result(option).metrics[SERVED].mean
+        return option.metrics["visits_per_day"].mean * self.days_per_period * (1 - served)
+
+    @cached_property
+    def has_equal_demand(self) -> bool:
+        """Whether every option has as many customers as the baseline."""
+        baseline_customers = self.count_customers(self.baseline)
+        return not any(
+            abs(self.count_customers(option) - baseline_customers) >= MIN_CUSTOMER_CHANGE
+            for option in self.others
+        )
+
+    def count_extra_unserved(self, option: OptionResult) -> int:
+        """Return how many more customers leave unserved with an option, or 0 if not significant."""
+        served = self.get_unadjusted_result(option).versus_baseline.get(SERVED)
+        if served is None or not served.real or served.difference.difference >= 0:
+            return 0
+        # With fewer arrivals, a larger share may still be fewer customers.
+        return max(round(self.count_unserved(option) - self.count_unserved(self.baseline)), 0)
+
+    def changes_nothing(self, option: OptionResult) -> bool:
+        """Return whether an option's simulated results equal the baseline's in every replication.
+
+        Costs that the user entered are ignored.
+        """
+        before, after = self.get_definition_pair(option)
+        has_costs = (before.cost_per_year, before.cost_once) != (after.cost_per_year, after.cost_once)
+        is_inert = has_costs and find_option_effect(after, before).is_inert
+        # Some metrics, such as the cost of steps, exist only for the maps that have them.
+        if any(
+            bool(option.metrics[name].n) != bool(baseline_estimate.n)
+            for name, baseline_estimate in self.baseline.metrics.items()
+        ):
+            return False
+        for key, comparison in option.comparisons.items():
+            change = comparison.difference
+            is_costed = has_costs and key.metric in _METRICS_WITH_OPTION_COSTS
+            if not change.n or (is_costed and is_inert):
+                continue
+            if change.low < change.high or (change.difference and not is_costed):
+                return False
+        return True
+
+    def compute_total_cost(self, option: OptionResult) -> float:
+        """Return the total running cost of a what-if option, or 0 if no costs are defined.
+
+        The amount is per `cost_period`.
+        """
+        staff_cost = option.metrics.get("staff_cost_per_year" if self.has_market else "staff_cost_per_day")
+        staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
+        option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
+        option_cost += get_programme_cost(option)
+        return (
+            staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).values.mean())
+        )
+
+    def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
+        """Return the scenario settings of the baseline and of one what-if option."""
+        return self.definitions[self.baseline.name], self.definitions[option.name]
+
+    @cached_property
+    def largest_npv(self) -> float:
+        """The largest absolute value in the range of any option's NPV."""
+        return max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)

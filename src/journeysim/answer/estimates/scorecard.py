@@ -1,0 +1,547 @@
+"""The comparison of a run's options, from which both the sentences and the tables of the answer are built."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from enum import StrEnum, auto
+from functools import cached_property
+
+from journeysim.answer.estimates.backlog_peaks import BacklogPeak, list_backlog_peaks
+from journeysim.answer.estimates.backlogs import Team, find_overloads, is_rising
+from journeysim.answer.estimates.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
+from journeysim.answer.estimates.comparison import (
+    BACKLOG,
+    BACKLOG_GROWTH,
+    CLOSED_IN_TIME,
+    CONTACTS,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
+    ENQUIRIES,
+    MAX_MEASURED_PRICE_RISE,
+    OUTCOME_VALUE,
+    SATISFIED_CUSTOMERS,
+    SATISFIED_VISITS,
+    SERVED,
+    SERVICE_LEVEL,
+    SUCCESS_RATE,
+    SUCCESSES,
+    OptionComparer,
+)
+from journeysim.answer.estimates.effects import MEAN_WAIT, EffectSize, MetricEffect, compare_options
+from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.workloads import Workload, list_workloads
+from journeysim.branch import ShortLog, detect_short_log
+from journeysim.journey import find_changed_unnamed_exits, suggest_outcome_yaml
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.running import find_changed_days
+from journeysim.scenario import find_option_effect
+
+CHANGED_DAYS = "changed_days"
+"""Scope of the metrics of the days that an option changes."""
+COMPLAINT_COST = "complaint_cost_per_year"
+_ACQUISITION_COST = "acquisition_cost_per_year"
+_ACQUISITION_THRESHOLD = 0.5
+"""The acquisition cost is always reported if it reaches this fraction of an option's NPV."""
+_CONCENTRATION_FACTOR = 2.0
+"""A day type or a need is reported if an option's effect on it is this multiple of the overall effect."""
+_MAX_NAMED_NEEDS = 2
+_PRECEDENCE = {
+    CLOSED_IN_TIME: 0,
+    SUCCESS_RATE: 0,
+    SUCCESSES: 0,
+    BACKLOG_GROWTH: 1,
+    DAILY_NET_VALUE: 1,
+    CONTACTS: 2,
+    DAYS_TO_RESOLUTION: 2,
+    DAYS_TO_SUCCESS: 2,
+    BACKLOG: 3,
+    ENQUIRIES: 3,
+}
+"""Rank of each metric: a case's outcome matters more than its duration, and both more than one visit."""
+
+
+def get_importance_key(effect: MetricEffect) -> tuple[float, float]:
+    """Return a sort key that puts the most important effect first."""
+    return _PRECEDENCE.get(effect.key.metric, math.inf), -effect.magnitude
+
+
+def is_about_visits(effect: MetricEffect) -> bool:
+    """Return whether an effect concerns single visits rather than whole cases."""
+    return effect.key.metric not in _PRECEDENCE
+
+
+class Exclusion(StrEnum):
+    """The reason why a what-if option is left out of the ranking."""
+
+    INERT = auto()  # it has no effect on the simulation, so only its costs would show
+    SHORT_LOG = auto()  # the log ends before the later contacts of slow cases begin
+    UNNAMED_EXIT = auto()  # it moves cases to or from an exit that may be a success or a loss
+    LOSES_SUCCESSES = auto()  # fewer cases succeed, and outcome values do not show a net gain
+
+
+class Scorecard(OptionComparer):
+    """The figures reported for each what-if option, and whether the option can be recommended.
+
+    The terminal, the notebook, the report and the workbook all format these figures (see
+    ``wording.figures``), and none computes its own.
+    """
+
+    def get_effect(
+        self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
+    ) -> MetricEffect:
+        """Return an option's effect on a metric, either overall or for one subgroup."""
+        key = MetricKey(scope, name, metric)
+        if key not in self._effects:
+            self._effects[key] = compare_options(key, self.baseline, self.others)
+        return self._effects[key][option.name]
+
+    @cached_property
+    def _effects(self) -> dict[MetricKey, dict[str, MetricEffect]]:
+        return {}
+
+    def get_workloads(self, option: OptionResult) -> list[Workload]:
+        """Return the work of all steps and staff groups with an option, the largest change first."""
+        if option.name not in self._workloads:
+            self._workloads[option.name] = list_workloads(self, option)
+        return self._workloads[option.name]
+
+    @cached_property
+    def _workloads(self) -> dict[str, list[Workload]]:
+        return {}
+
+    @cached_property
+    def needs(self) -> tuple[str, ...]:
+        """The baseline's needs; empty for runs saved by earlier versions."""
+        reported = self.baseline.by("need")
+        return tuple(
+            dict.fromkeys(
+                (
+                    *filter(reported.__contains__, self.definitions[self.baseline.name].journey.needs),
+                    *reported,
+                )
+            )
+        )
+
+    def list_case_effects(self, option: OptionResult, metric: str) -> list[MetricEffect]:
+        """Return an option's effects on the one or two needs that it singles out, or else the overall effect.
+
+        A need is singled out if it clearly changes while the others hardly do, or if the overall figure
+        dilutes its change.
+        """
+        overall = self.get_effect(option, metric)
+        effects = (self.get_effect(option, metric, "need", need) for need in self.needs)
+        by_need = [each for each in effects if not math.isnan(each.before)]
+        changed = [each for each in by_need if each.size is EffectSize.CLEAR]
+        if len(self.needs) < 2 or not 0 < len(changed) <= _MAX_NAMED_NEEDS:
+            return [overall]
+        others = [each.magnitude for each in by_need if each not in changed]
+        smallest, largest = (pick(each.magnitude for each in changed) for pick in (min, max))
+        are_others_spared = (
+            len(by_need) == 1 or max(others, default=math.inf) * _CONCENTRATION_FACTOR < smallest
+        )
+        return (
+            changed if are_others_spared or largest > _CONCENTRATION_FACTOR * overall.magnitude else [overall]
+        )
+
+    def list_shown_keys(self, metric: str) -> list[MetricKey]:
+        """Return the keys under which a table shows a metric: by changed need, or overall."""
+        overall = MetricKey("all", "", metric)
+        by_need = [
+            key for need in self.needs if (key := MetricKey("need", need, metric)) in self.baseline.estimates
+        ]
+        quoted = [
+            each for option in self.others for each in self.list_key_effects(option) if each.is_significant
+        ]
+        changed = [key for key in by_need if any(each.key[:2] == key[:2] for each in quoted)]
+        if len(by_need) < 2 or not changed or is_about_visits(self.get_effect(self.baseline, metric)):
+            return [overall]
+        return [*changed, *([overall] if any(each.key == overall for each in quoted) else [])]
+
+    @cached_property
+    def overloads(self) -> dict[str, tuple[Team, ...]]:
+        """The overloaded teams, by option name."""
+        return {
+            option.name: tuple(find_overloads(option, definition.journey, definition.days))
+            for option in self.options
+            for definition in [self.definitions[option.name]]
+        }
+
+    @cached_property
+    def backlog_peaks(self) -> list[BacklogPeak]:
+        """The peak of every backlog under every option; empty for a market."""
+        return list_backlog_peaks(self.run)
+
+    def has_growing_backlog(self, option: OptionResult) -> bool:
+        """Return whether the backlog of any team keeps growing under an option."""
+        return any(each.growth_per_day for each in self.overloads[option.name])
+
+    def is_rising(self, option: OptionResult, key: MetricKey) -> bool:
+        """Return whether a figure is a duration that an overloaded team makes grow with the run's length."""
+        return is_rising(key, option, self.overloads[option.name])
+
+    def list_open_case_metrics(self, *options: OptionResult) -> list[str]:
+        """Return the metrics on promises, backlogs and status enquiries that describe some options."""
+        metrics = [CLOSED_IN_TIME, BACKLOG, BACKLOG_GROWTH, ENQUIRIES]
+        if not any(map(self.has_growing_backlog, options)):
+            metrics.remove(BACKLOG_GROWTH)
+        return [
+            metric
+            for metric in metrics
+            if any(
+                self.get_effect(each, metric).after > (-1 if metric == CLOSED_IN_TIME else 0)
+                for each in options
+            )
+        ]
+
+    def harms_open_cases(self, option: OptionResult) -> bool:
+        """Return whether an option clearly breaks more promises, or overloads a team further."""
+        losses = (each.key.metric for each in self.list_losses(option))
+        return CLOSED_IN_TIME in losses or self.adds_overload(option)
+
+    def adds_overload(self, option: OptionResult) -> bool:
+        """Return whether an option makes a backlog start to grow, or grow clearly faster."""
+        is_new = self.has_growing_backlog(option) and not self.has_growing_backlog(self.baseline)
+        return is_new or any(each.key.metric == BACKLOG_GROWTH for each in self.list_losses(option))
+
+    def is_judged_by_contacts(self, option: OptionResult) -> bool:
+        """Return whether to rate an option by how many visits or calls each request takes.
+
+        That measure is unfair if the success rate changes, because a lost case needs fewer contacts than a
+        successful one.
+        """
+        return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
+
+    def list_key_effects(self, option: OptionResult) -> list[MetricEffect]:
+        """Return a what-if option's effects on the key metrics, the most important first.
+
+        Which metrics are key depends on the run. Durations that are not stable are left out.
+        """
+        effects = [
+            self.get_effect(option, metric)
+            for metric in (SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS)
+        ]
+        metrics = self.list_open_case_metrics(self.baseline, option)
+        if self.is_judged_by_contacts(option):
+            metrics.append(CONTACTS)
+        if self.has_outcomes:
+            rate, count = (self.list_case_effects(option, each)[0] for each in (SUCCESS_RATE, SUCCESSES))
+            # The count adds nothing to the rate unless the number of cases changes.
+            is_by_count = count.size > rate.size or (
+                count.size is EffectSize.CLEAR and count.gain * rate.gain < 0
+            )
+            metrics += [SUCCESSES if is_by_count else SUCCESS_RATE, DAYS_TO_SUCCESS]
+        elif self.has_multi_contact_cases:
+            metrics.append(DAYS_TO_RESOLUTION)
+        if not self.has_market and self.get_effect(option, OUTCOME_VALUE).is_significant:
+            metrics.append(DAILY_NET_VALUE)
+        effects += [
+            effect
+            for metric in metrics
+            for effect in self.list_case_effects(option, metric)
+            if not any(self.is_rising(each, effect.key) for each in (self.baseline, option))
+        ]
+        return sorted(effects, key=get_importance_key)
+
+    def list_gains(self, option: OptionResult) -> list[MetricEffect]:
+        """Return the clear improvements that an option brings, the most important first."""
+        return [effect for effect in self.list_key_effects(option) if effect.is_gain]
+
+    def list_losses(self, option: OptionResult) -> list[MetricEffect]:
+        """List the metrics that an option makes significantly worse, most important first."""
+        losses = [effect for effect in self.list_key_effects(option) if effect.is_loss]
+        wait = self.get_effect(option, MEAN_WAIT)
+        # A queue rule can raise the service level by making others wait much longer.
+        return [*losses, wait] if wait.is_loss and self.get_effect(option, SERVICE_LEVEL).is_gain else losses
+
+    def is_outweighed(self, option: OptionResult) -> bool:
+        """Return whether an option's main drawback is at least as important as its main benefit."""
+        gains, losses = self.list_gains(option), self.list_losses(option)
+        if self.count_extra_unserved(option) and (served := self.get_effect(option, SERVED)).is_loss:
+            losses = sorted([*losses, served], key=get_importance_key)
+        return bool(losses) and (not gains or get_importance_key(losses[0]) <= get_importance_key(gains[0]))
+
+    def list_small_effects(self, option: OptionResult) -> list[MetricEffect]:
+        """Return an option's effects that are statistically significant but small, in order of priority."""
+        return [effect for effect in self.list_key_effects(option) if effect.size is EffectSize.SMALL]
+
+    def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
+        """Return an option's effect on the service level on the days that it changes.
+
+        This applies only to an option that changes some days but not all. Failing that, the day type on
+        which the effect is concentrated is used.
+        """
+        if name := self._changed_days.get(option.name):
+            effect = self.get_effect(option, SERVICE_LEVEL, CHANGED_DAYS, name)
+            return None if effect.size is EffectSize.SAME else effect
+        overall = self.get_effect(option, SERVICE_LEVEL)
+        by_kind = [self.get_effect(option, SERVICE_LEVEL, "day", kind) for kind in self.baseline.by("day")]
+        concentrated = [
+            effect
+            for effect in by_kind
+            if effect.size in (EffectSize.UNCERTAIN, EffectSize.CLEAR)
+            and abs(effect.gain) >= max(effect.threshold, _CONCENTRATION_FACTOR * abs(overall.gain))
+        ]
+        if overall.size is EffectSize.CLEAR:
+            return None
+        return max(concentrated, key=lambda effect: (effect.size, effect.magnitude), default=None)
+
+    @cached_property
+    def _changed_days(self) -> dict[str, str]:
+        """For each what-if option, a label for the days whose settings it changes.
+
+        It is empty for runs saved by earlier versions.
+        """
+        if not self.baseline.by(CHANGED_DAYS):
+            return {}
+        return {option: days.name for option, days in find_changed_days(self.run.scenario).items()}
+
+    # Ranking
+
+    @property
+    def default_metric(self) -> str:
+        """The metric by which reports rank and plot the options, unless another metric decided."""
+        return self.market_metric if self.has_market else SUCCESS_RATE if self.has_outcomes else SERVICE_LEVEL
+
+    @property
+    def is_single_sample(self) -> bool:
+        """Whether the run has only one sample, which cannot separate a change from random variation."""
+        return self.baseline.replications == 1 and not self.run.recorded_days
+
+    @property
+    def has_pending_replications(self) -> bool:
+        """Whether the user requested more replications than this result contains."""
+        return self.run.asked > self.run.scenario.replications
+
+    @property
+    def contrast_references(self) -> set[str]:
+        """The names of options C and D in each comparison of the form (A - B) - (C - D)."""
+        return {name for contrast in self.run.scenario.contrasts for name in contrast.less}
+
+    def get_mean_gain(self, option: OptionResult) -> float:
+        """Return an option's mean gain in `market_metric`."""
+        return self.get_gain_distribution(option).mean
+
+    def find_cheapest_near_best(
+        self, options: Sequence[OptionResult], metric: str, min_difference: float
+    ) -> OptionResult:
+        """Return the cheapest option that is not clearly worse than the best option on a metric."""
+        direction = self.get_effect(self.baseline, metric).display.direction
+        ranked = sorted(options, key=lambda option: -direction * option.metrics[metric].mean)
+        near = (
+            each for each in ranked if not self.is_clearly_better(ranked[0], each, metric, min_difference)
+        )
+        return min(near, key=self.compute_full_cost)
+
+    def dominates(self, option: OptionResult, other: OptionResult) -> bool:
+        """Return whether an option is at least as good as another on service and on money, and beats it.
+
+        It must be clearly better on one of the two, and clearly worse on no key metric. If it is clearly
+        better on both, only a result of whole cases that has no price, such as fewer contacts, offsets it.
+        """
+
+        def get_lead(metric: str, first: OptionResult = option, second: OptionResult = other) -> float:
+            return self.get_effect(first, metric).gain - self.get_effect(second, metric).gain
+
+        def beats(first: OptionResult, second: OptionResult, metric: str) -> bool:
+            threshold = self.get_effect(first, metric).threshold
+            return get_lead(metric, first, second) > 0 and self.is_clearly_better(
+                first, second, metric, threshold
+            )
+
+        saving = self.compute_full_cost(other) - self.compute_full_cost(option)
+        if min(get_lead(SERVICE_LEVEL), get_lead(DAILY_NET_VALUE) if self.has_outcome_values else saving) < 0:
+            return False
+        earns_more = beats(option, other, DAILY_NET_VALUE) if self.has_outcome_values else saving > 0
+        wins = earns_more + beats(option, other, SERVICE_LEVEL)
+        drawbacks = [each for each in self.list_key_effects(other) if beats(other, option, each.key.metric)]
+        if wins == 2:
+            priced = (SUCCESS_RATE, SUCCESSES) if self._has_priced_successes else ()
+            return all(is_about_visits(each) or each.key.metric in priced for each in drawbacks)
+        # An option without a clear gain of its own could be level in the other respect by chance.
+        return wins == 1 and bool(self.list_gains(option)) and not drawbacks
+
+    def saves_by_serving_fewer(self, option: OptionResult) -> bool:
+        """Return whether an option saves money while leaving more customers unserved.
+
+        Such an option is never recommended.
+        """
+        return self.compute_extra_cost(option) < 0 and self.count_extra_unserved(option) > 0
+
+    @cached_property
+    def ranked_options(self) -> list[OptionResult]:
+        """The options that take part in the ranking, in alphabetical order.
+
+        The order ensures that ties do not depend on the order in the scenario file.
+        """
+        ranked = [option for option in self.proposals if option.name not in self.exclusions]
+        return sorted(ranked, key=lambda option: option.name)
+
+    @cached_property
+    def proposals(self) -> list[OptionResult]:
+        """The what-if options that a planner can choose, excluding external events.
+
+        The options are in scenario order.
+        """
+        is_event = self.definitions[self.baseline.name].compare_only
+        return [
+            option
+            for option in self.others
+            if not self.definitions[option.name].compare_only
+            and self.compute_max_price_rise(option) <= MAX_MEASURED_PRICE_RISE
+            # An event that is part of the baseline cannot be avoided by choosing an option.
+            and (not is_event or self.includes_event(option, self.baseline))
+        ]
+
+    @cached_property
+    def exclusions(self) -> dict[str, Exclusion]:
+        """The reasons for leaving what-if options out of the ranking, keyed by option name."""
+        reasons = {option.name: self._find_exclusion(option) for option in self.others}
+        return {name: reason for name, reason in reasons.items() if reason is not None}
+
+    def list_excluded(self, reason: Exclusion) -> list[OptionResult]:
+        """Return the options that are left out of the ranking for one reason."""
+        return [option for option in self.others if self.exclusions.get(option.name) is reason]
+
+    def suggest_outcome_yaml(self) -> tuple[str, ...]:
+        """Return the lines of YAML that would name the outcomes for which options are not ranked."""
+        unnamed = self.list_excluded(Exclusion.UNNAMED_EXIT)
+        maps = {option.name: self.definitions[option.name].journey for option in unnamed}
+        return tuple(suggest_outcome_yaml(self.definitions[self.baseline.name].journey, maps))
+
+    def _find_exclusion(self, option: OptionResult) -> Exclusion | None:
+        before, after = self.get_definition_pair(option)
+        is_saving = self.compute_extra_cost(option) < 0 or self.compute_one_off_cost(option) < 0
+        # A plain saving, such as a lower rent, is worthwhile even without an effect on the simulation.
+        if self.changes_nothing(option) and not (is_saving and not find_option_effect(after, before).inert):
+            return Exclusion.INERT
+        exclusion = self.find_outcome_exclusion(option)
+        # An event is not a choice, so its losses are simply reported.
+        is_event = self.definitions[option.name].compare_only
+        return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
+
+    def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
+        """Return why an option cannot be ranked, such as fewer approved loans, or None.
+
+        Only reasons related to case outcomes are checked. Searches apply the same test.
+        """
+        if self.short_log is not None:
+            return Exclusion.SHORT_LOG
+        if self.find_changed_exits(option):
+            return Exclusion.UNNAMED_EXIT
+        if self.find_success_losses(option) and not self._earns_more(option):
+            return Exclusion.LOSES_SUCCESSES
+        return None
+
+    @cached_property
+    def short_log(self) -> ShortLog | None:
+        """Details of a queue ticket log that covers too few days, or None if there is no such log.
+
+        The details are the lengths of the log and of the warm-up period. A log is too short if the later
+        contacts of slow cases never meet new arrivals.
+        """
+        if self.has_market or not self.has_outcomes:
+            return None
+        logs = (detect_short_log(option.journey, option.days) for option in self.run.scenario.options)
+        return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
+
+    def find_changed_exits(self, option: OptionResult) -> tuple[str, ...]:
+        """Return the touchpoints where a what-if option changes how many customers drop out.
+
+        Only customers who leave with no named outcome count.
+        """
+        before, after = self.get_definition_pair(option)
+        maps = [
+            (baseline_branch.journey, branch.journey)
+            for baseline_branch, branch in after.branches_beside(before)
+        ]
+        exits = (find_changed_unnamed_exits(*pair) for pair in maps or [(before.journey, after.journey)])
+        return tuple(dict.fromkeys(name for names in exits for name in names))
+
+    def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
+        """List the significant drops in successful outcomes, such as approved loans, under an option."""
+        if not self.has_outcomes:
+            return []
+        rate, count, value = (
+            self.get_effect(option, metric) for metric in (SUCCESS_RATE, SUCCESSES, OUTCOME_VALUE)
+        )
+        # With more applicants, successes can rise even though the success rate falls.
+        effects = [count, value] if count.is_significant and count.gain > 0 else [rate, count, value]
+        if self.has_growing_backlog(self.baseline) and self.get_effect(option, BACKLOG_GROWTH).is_gain:
+            effects = [count]  # the baseline has merely put off its rejections and payouts
+        return [
+            effect
+            for overall in effects
+            for effect in self.list_case_effects(option, overall.key.metric)
+            if effect.is_significant and max(effect.gain, overall.gain) < 0
+        ]
+
+    def loses_value_only(self, option: OptionResult) -> bool:
+        """Return whether a what-if option makes as many sales as before but earns less from them.
+
+        A discount is an example.
+        """
+        return [effect.key.metric for effect in self.find_success_losses(option)] == [OUTCOME_VALUE]
+
+    @cached_property
+    def _has_priced_successes(self) -> bool:
+        """Whether every successful journey outcome, such as an approved loan, has a monetary value."""
+        outcomes = self.definitions[self.baseline.name].journey.outcomes.values()
+        return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
+
+    def has_unpriced_gain(self, option: OptionResult) -> bool:
+        """Return whether an option brings more successes, such as approved loans, that have no price set.
+
+        Such outcomes do not count in the NPV.
+        """
+        is_counted = self._has_priced_successes or self.get_effect(option, OUTCOME_VALUE).is_gain
+        return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
+
+    def _earns_more(self, option: OptionResult) -> bool:
+        """Return whether an option earns more even though fewer cases, such as loan applications, succeed.
+
+        The values of the outcomes decide this.
+        """
+        net, value = self.get_effect(option, DAILY_NET_VALUE), self.get_effect(option, OUTCOME_VALUE)
+        if self._has_priced_successes and self.compute_mean_price_change(option) > 0:
+            return True  # The higher margin is in the NPV, which then decides.
+        return net.is_significant and net.gain > 0 and (self._has_priced_successes or value.is_gain)
+
+    # Money
+
+    def compute_full_cost(self, option: OptionResult) -> float:
+        """Return an option's extra cost per `cost_period`, with its one-off cost spread over 3 years."""
+        one_off = self.compute_one_off_cost(option) / (PAYBACK_YEARS * self.periods_per_year)
+        return self.compute_extra_cost(option) + one_off
+
+    def has_cost(self, option: OptionResult) -> bool:
+        """Return whether an option has a running or one-off cost or saving."""
+        return bool(self.compute_extra_cost(option) or self.compute_one_off_cost(option))
+
+    def changes_cost_per_complaint(self, option: OptionResult) -> bool:
+        """Return whether an option makes each complaint dearer or cheaper, and there are complaints."""
+        costs = {each.market and each.market.cost_per_complaint for each in self.get_definition_pair(option)}
+        return len(costs) > 1 and bool(self.get_effect(option, COMPLAINT_COST).gain)
+
+    def compute_acquisition_cost(self, option: OptionResult) -> float:
+        """Return the extra cost of customer acquisition in a what-if option over the simulated period.
+
+        The result is 0 unless the option sets ``new_customers`` or the cost is large compared with its NPV.
+        """
+        before, after = self.get_definition_pair(option)
+        change = self.get_comparison(option, _ACQUISITION_COST)
+        if after.market is None or not self.uses_npv or not change.difference.difference > 0:
+            return 0.0
+        cost = change.difference.difference * after.market.months / MONTHS_PER_YEAR
+        is_notable = change.real and cost >= _ACQUISITION_THRESHOLD * abs(
+            self.get_gain_distribution(option).mean
+        )
+        return cost if is_notable or after.new_customers > before.new_customers else 0.0
+
+    def has_npv(self, option: OptionResult) -> bool:
+        """Return whether a what-if option's net present value (NPV) should be displayed.
+
+        The NPV of most options that are excluded from the ranking is not meaningful.
+        """
+        exclusion = self.exclusions.get(option.name)
+        return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)

@@ -1,0 +1,209 @@
+"""The volume and the staff hours of each step and staff group, with an option and in the baseline."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+from itertools import product
+from typing import Literal, NamedTuple
+
+from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
+from journeysim.answer.estimates.comparison import OptionComparer
+from journeysim.answer.estimates.results import Estimates, MetricKey, OptionResult
+from journeysim.journey import Journey, compute_arrival_mix
+from journeysim.market import OURS
+from journeysim.scenario import Option
+
+STAFF_MINUTES = "staff_min_per_day"
+_TESTED_METRICS = ("visits_per_day", "files_per_day", "service_mean_min", STAFF_MINUTES, "utilisation")
+MIN_WORKLOAD_CHANGE, MIN_FREED_SHARE = 0.02, 0.05
+"""Assumption: the smallest relative changes of a workload that are worth listing, and worth acting on."""
+
+WorkloadKind = Literal["step", "staff"]
+_Place = tuple[WorkloadKind, str]
+
+
+class Levels(NamedTuple):
+    """A quantity in the baseline and with an option."""
+
+    before: float
+    after: float
+
+    @property
+    def change(self) -> float:
+        """The option's level minus the baseline's."""
+        return self.after - self.before
+
+    @property
+    def relative_change(self) -> float:
+        """The size of the change as a fraction of the larger level, 0 to 1."""
+        return abs(self.change) / max(self) if self.change else 0.0
+
+
+@dataclass(frozen=True)
+class Workload:
+    """The work at one step or of one group of employees, summed over the bank's branches."""
+
+    kind: WorkloadKind
+    name: str
+    unit: Literal["customers", "files", "tasks"]  # "tasks" for a group that has both
+    volume: Levels  # per open day; estimated for a group that shares a queue
+    hours: Levels  # hours worked a year, including overtime; 0 for self-service
+    rostered_hours: Levels  # a year; 0 for a step
+    busy_hours: Levels  # the part of ``rostered_hours`` that is worked
+    hourly_cost: float  # 0 for a step, or if no wage is entered
+    significant_metrics: frozenset[str]  # the metrics of volume, time and utilisation that clearly differ
+    is_edited: bool  # whether the option changes its settings, or those of a step's queue
+
+    @property
+    def utilisation(self) -> Levels:
+        """The busy share of a group's rostered time; NaN without a roster."""
+        pairs = zip(self.busy_hours, self.rostered_hours, strict=True)
+        return Levels(*(busy / rostered if rostered else math.nan for busy, rostered in pairs))
+
+    @property
+    def is_changed(self) -> bool:
+        """Whether the option changes the workload clearly, and by enough to mention."""
+        changes = (each.relative_change for each in (self.volume, self.hours, self.rostered_hours))
+        return bool(self.significant_metrics) and max(changes) >= MIN_WORKLOAD_CHANGE
+
+
+def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]:
+    """Return the work of all steps and groups of employees, the largest change first.
+
+    The list is empty for runs saved by earlier versions, which did not measure the hours.
+    """
+    if STAFF_MINUTES not in card.baseline.metrics:
+        return []
+    usual, _chosen = definitions = card.get_definition_pair(option)
+    maps = [definition.journey for definition in definitions]
+    (old, old_keys), (new, new_keys) = _sum_work(card, card.baseline), _sum_work(card, option)
+    days_a_year = [count_open_days_per_year(usual) * len(each.days) / len(usual.days) for each in definitions]
+    workloads = []
+    for place in {**old, **new}:
+        (kind, name), sums = place, (old[place], new[place])
+        for one, other in (sums, sums[::-1]):
+            if one["idle"]:  # a utilisation of 0 does not reveal the roster
+                one["rostered"] = max(one["rostered"], other["rostered"])
+        latest = sums[1] if sums[1]["customers"] + sums[1]["files"] else sums[0]
+        customers, files = latest["customers"], latest["files"]
+        wages = (each.staff[name].cost_per_hour for each in maps if kind == "staff" and name in each.staff)
+        worked, rostered, busy = (
+            Levels(*(each[part] / 60 * days for each, days in zip(sums, days_a_year, strict=True)))
+            for part in ("worked", "rostered", "busy")
+        )
+        # Work that exists on one side only has no comparison, but is clearly different.
+        clear = {key.metric for key in old_keys[place] ^ new_keys[place]} | {
+            key.metric
+            for key in new_keys[place]
+            if key in option.comparisons and option.comparisons[key].real
+        }
+        workloads.append(
+            Workload(
+                kind,
+                name,
+                "tasks" if customers and files else "files" if files else "customers",
+                Levels(*(each["customers"] + each["files"] for each in sums)),
+                worked,
+                rostered,
+                busy,
+                hourly_cost=next(wages, 0.0),
+                significant_metrics=frozenset(clear),
+                is_edited=_get_settings(maps[0], place) != _get_settings(maps[1], place),
+            )
+        )
+    return sorted(workloads, key=_get_size, reverse=True)
+
+
+def _get_size(work: Workload) -> tuple[float, float, float]:
+    """Return a sort key by which a group outranks a step only if the step has under half of its change."""
+    worked = abs(work.hours.change) / (2 if work.kind == "staff" else 1)
+    rostered = abs(work.rostered_hours.change) if work.rostered_hours.after else 0.0
+    return max(worked, rostered), abs(work.volume.change), work.volume.before
+
+
+def _get_settings(journey: Journey, place: _Place) -> object:
+    kind, name = place
+    if kind == "staff":
+        return journey.staff.get(name)
+    point = journey.touchpoints.get(name)
+    return point and (point, [journey.queues[line] for line in journey.lines_of(point)])
+
+
+def _list_maps(option: Option) -> list[tuple[str, Journey]]:
+    """Return the map of each of our branches, with the prefix of the names in its metrics."""
+    branches = () if option.market is None else option.market.banks[OURS].branches
+    return [(f"{each.name}: ", each.journey) for each in branches] if branches[1:] else [("", option.journey)]
+
+
+def _sum_work(
+    card: OptionComparer, option: OptionResult
+) -> tuple[defaultdict[_Place, Counter[str]], defaultdict[_Place, set[MetricKey]]]:
+    """Return each place's customers, files and minutes per open day, and their metrics."""
+    sums, keys = defaultdict[_Place, Counter[str]](Counter), defaultdict[_Place, set[MetricKey]](set)
+    unread = {scope: option.by(scope) for scope in ("touchpoint", "work", "staff")}
+
+    def add(place: _Place, scope: str, name: str, **amounts: float) -> None:
+        if any(amount > 0 for amount in amounts.values()):
+            sums[place].update(amounts)
+            keys[place] |= {MetricKey(scope, name, metric) for metric in _TESTED_METRICS}
+
+    for prefix, journey in _list_maps(card.definitions[option.name]):
+        people = [name for name, group in journey.staff.items() if group.kind == "person"]
+        offered, sharing = defaultdict[str, Counter[str]](Counter), set[str]()
+        for step, point in journey.touchpoints.items():
+            # Work on files is pooled over the branches, so it is read only once.
+            scope, name = ("work", step) if point.without_customer else ("touchpoint", prefix + step)
+            groups = journey.groups_serving(journey.lines_of(point))
+            work = _measure_step(unread[scope].pop(name, {}), journey, step)
+            add(("step", step), scope, name, **work | ({} if {*groups} & {*people} else {"worked": 0.0}))
+            for group in groups:
+                offered[group].update(work)
+            sharing.update(groups if groups[1:] else ())
+        for group in people:
+            metrics = unread["staff"].pop(prefix + group, {})
+            worked, share = _get_mean(metrics, STAFF_MINUTES), _get_mean(metrics, "utilisation")
+            busy = worked - _get_mean(metrics, "overtime_min_per_day")
+            # No metric counts the customers of a group that shares a queue, so they follow from its time.
+            own = (
+                worked / max(offered[group]["worked"], worked)
+                if group in sharing and worked
+                else group not in sharing
+            )
+            volumes = {unit: own * offered[group][unit] for unit in ("customers", "files")}
+            rostered = busy / share if share else 0.0
+            add(
+                ("staff", group),
+                "staff",
+                prefix + group,
+                worked=worked,
+                busy=busy,
+                rostered=rostered,
+                **volumes,
+            )
+            if not share and "utilisation" in metrics and metrics["utilisation"].n:
+                sums["staff", group]["idle"] = 1
+    return sums, keys
+
+
+def _measure_step(metrics: Estimates, journey: Journey, step: str) -> dict[str, float]:
+    """Return the customers and files at a step, and the minutes worked on them, per open day."""
+    customers = _get_mean(metrics, "visits_per_day")
+    served = customers * sum(_get_mean(metrics, f"{end}_fraction") for end in ("served", "failed"))
+    minutes = _get_mean(metrics, "service_mean_min") + _compute_wrap_up_min(journey, step)
+    worked = _get_mean(metrics, STAFF_MINUTES) + served * minutes
+    return {"customers": customers, "files": _get_mean(metrics, "files_per_day"), "worked": worked}
+
+
+def _compute_wrap_up_min(journey: Journey, step: str) -> float:
+    """Return a step's mean wrap-up time according to the map, because no metric measures it."""
+    if (wrap_up := journey.touchpoints[step].wrap_up) is None:
+        return 0.0
+    kinds = zip(product(journey.segments, journey.needs), compute_arrival_mix(journey).flat, strict=True)
+    return math.fsum(share * wrap_up.mean_min(*kind) for kind, share in kinds)
+
+
+def _get_mean(metrics: Estimates, metric: str) -> float:
+    """Return a metric's mean, or 0 if nothing was observed."""
+    return metrics[metric].mean if metric in metrics and metrics[metric].n else 0.0

@@ -1,0 +1,1 @@
+"""The commands, which parse their arguments, call the library and print. ``runs`` has the shared flags."""

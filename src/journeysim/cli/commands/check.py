@@ -1,0 +1,273 @@
+"""The ``check`` command, which reports the errors and warnings in input files."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Sequence
+from datetime import date
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, NamedTuple
+
+import typer
+
+from journeysim.cli.commands.runs import JsonOption, LanguageOption
+from journeysim.cli.guard import (
+    EXIT_INVALID_INPUT,
+    choose_language,
+    collect_notes,
+    format_error,
+    format_note,
+    format_warnings,
+    guess_language,
+    print_json,
+    print_stderr,
+    print_stdout,
+)
+from journeysim.errors import InputError, Problem
+from journeysim.language import (
+    Language,
+    _,
+    lazy_format,
+    translate_lazy,
+    translate_plural,
+    use_language,
+)
+
+if TYPE_CHECKING:
+    from journeysim.journey import Journey
+    from journeysim.market import LoadedBehaviour
+    from journeysim.scenario import Scenario
+
+
+def check(
+    files: Annotated[
+        list[Path],
+        typer.Argument(
+            metavar="FILE",
+            help="The files to check.",
+        ),
+    ],
+    calendar: Annotated[
+        bool,
+        typer.Option(
+            "--calendar",
+            help="Show 4 weeks of opening hours, expected customers and rosters.",
+        ),
+    ] = False,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
+) -> None:
+    """Report all errors and warnings in map, scenario, behaviour and lesson files."""
+    entries = []
+    for file in files:
+        outcome: _ValidFile | InputError
+        try:
+            outcome = _check_map(file) or _check_lesson(file) or _check_scenario(file)
+        except InputError as error:
+            outcome = error
+        entries.append(_build_entry(file, outcome, calendar=calendar and json_))
+        if not json_:
+            _print_outcome(file, outcome, lang, calendar=calendar)
+    is_valid = all(entry["ok"] for entry in entries)
+    if json_:
+        print_json({"ok": is_valid, "files": entries})
+    if not is_valid:
+        sys.exit(EXIT_INVALID_INPUT)
+
+
+def _build_entry(file: Path, outcome: _ValidFile | InputError, *, calendar: bool) -> dict[str, Any]:
+    """Return a file's entry in the JSON document, in English."""
+    from journeysim.journey import describe_defaults, format_calendar, list_defaults
+    from journeysim.journey.data_files import describe_unused_data
+
+    errors, valid = (outcome.problems, _ValidFile(str)) if isinstance(outcome, InputError) else ((), outcome)
+    problems = {"errors": errors, "warnings": valid.warnings, "notes": valid.notes}
+    with use_language("en"):
+        entry = {"file": str(file), "ok": not errors, "summary": valid.summary()}
+        if valid.journey is not None and (defaults := list_defaults(valid.journey)):
+            entry["defaults"] = [describe_defaults({kind: names}) for kind, names in defaults.items()]
+        if valid.journey is not None and (unused := describe_unused_data(valid.journey)):
+            entry["unused"] = unused
+        if valid.networks:
+            entry["networks"] = [*valid.networks]
+        if calendar and valid.journey is not None:
+            entry["calendar"] = format_calendar(valid.journey, valid.first_day)
+    return entry | {kind: [*map(vars, found)] for kind, found in problems.items()}
+
+
+def _print_outcome(
+    file: Path, valid: _ValidFile | InputError, lang: Language | None, *, calendar: bool
+) -> None:
+    from journeysim.journey import describe_defaults, format_calendar, list_defaults
+    from journeysim.journey.data_files import describe_unused_data
+    from journeysim.text_tables import wrap_text
+
+    if isinstance(valid, InputError):
+        print_stderr(format_error(valid, guess_language([file], lang)))
+        return
+    journey = valid.journey
+    with use_language(guess_language([file], lang) if journey is None else choose_language(journey, lang)):
+        if valid.warnings:
+            print_stderr(format_warnings(valid.warnings))
+        if valid.notes:
+            print_stderr(_format_notes(valid.notes))
+        print_stdout(translate_lazy(lazy_format("{file}: ok, {summary}", file=file, summary=valid.summary())))
+        for line in (*valid.networks, *(describe_unused_data(journey) if journey else ())):
+            print_stdout(f"  {translate_lazy(line)}")
+        if journey is not None and (defaults := list_defaults(journey)):
+            assumed = _("defaults assumed: {defaults}").format(defaults=describe_defaults(defaults))
+            print_stdout("\n".join(wrap_text(assumed)))
+        if journey is not None and journey.measured:
+            from journeysim.answer import describe_measured_gaps
+
+            print_stdout("\n".join(f"  {line}" for line in describe_measured_gaps(journey)))
+        if calendar and journey is not None:
+            print_stdout(format_calendar(journey, valid.first_day))
+
+
+class _ValidFile(NamedTuple):
+    """The summary, warnings and notes of a file that passed validation.
+
+    ``summary`` returns text in the current language. ``journey`` is None for behaviour and lesson files.
+    """
+
+    summary: Callable[[], str]
+    warnings: tuple[Problem, ...] = ()
+    journey: Journey | None = None
+    first_day: date = date(2027, 1, 4)
+    notes: tuple[Problem, ...] = ()  # see `_collect_map_notes`
+    networks: Sequence[str] = ()  # how the user's own networks were read
+
+
+def _collect_map_notes(*maps: Journey) -> tuple[Problem, ...]:
+    """Return the notes on what is valid in a map but easily misread, and on what a sketch lacks."""
+    from journeysim.journey import (
+        note_back_office_visits,
+        note_cost_free_delays,
+        note_gaps,
+        note_route_shares,
+    )
+
+    finders = (note_cost_free_delays, note_back_office_visits, note_route_shares, note_gaps)
+    return tuple(note for find in finders for note in collect_notes(find, *maps))
+
+
+def _format_notes(notes: Sequence[Problem]) -> str:
+    """Format the notes on a map. Those without a hint are about cost-free delays, and share one advice."""
+    advice = _(
+        "Add patience to a delay if customers withdraw during it, and acceptable_wait if they mind it."
+    )
+    delays = [format_note(note) for note in notes if not note.hint]
+    others = [format_note(note) for note in notes if note.hint]
+    return "\n".join([*delays, advice, *others] if delays else others)
+
+
+def _check_map(file: Path) -> _ValidFile | None:
+    """Validate a journey map, or return None if the file is of another kind.
+
+    The simulation packages are not imported, which keeps the check fast.
+    """
+    from journeysim.journey import (
+        build_journey,
+        build_map_or_sketch,
+        has_recorded_days,
+        read_leniently,
+        use_recorded_days,
+    )
+
+    document, problems = read_leniently(file)
+    if isinstance(document.data, dict) and document.data.keys() & {"scenario", "behaviour", "lesson"}:
+        return None
+    journey = build_map_or_sketch(document, problems)
+    if has_recorded_days(document):
+        build_journey(use_recorded_days(document))  # raises InputError if the recorded days are invalid
+    log = journey.arrivals.recorded
+    valid = _ValidFile(
+        partial(_summarise_map, journey.name, journey),
+        journey.warnings,
+        journey,
+        notes=_collect_map_notes(journey),
+    )
+    return valid if log is None or not log.dates else valid._replace(first_day=log.dates[0])
+
+
+def _check_lesson(file: Path) -> _ValidFile | None:
+    """Validate a training lesson file and check by simulation that its stated answer is right.
+
+    The check simulates typical days. Return None if the file is not a lesson.
+    """
+    from journeysim.journey import read_leniently
+    from journeysim.teach import describe_lesson_verdict, find_lesson_warnings, is_lesson, parse_lesson
+
+    document, problems = read_leniently(file)
+    if not is_lesson(document):
+        return None
+    lesson = parse_lesson(document, problems)
+    summary = lazy_format("{}: {}", lesson.file.lesson, describe_lesson_verdict(lesson))
+    # Omit warnings about the lesson's maps, such as overload, because the lesson may intend to show that.
+    return _ValidFile(lambda: summary, tuple(find_lesson_warnings(lesson)))
+
+
+def _check_scenario(file: Path) -> _ValidFile:
+    """Validate a scenario file or a file of customer behaviour parameters."""
+    from journeysim.journey import warn_of_unused_day_names
+    from journeysim.scenario import Scenario, is_for_all_branches, load_scenario_or_behaviour
+
+    if is_for_all_branches(file):
+        from journeysim.search import in_some_branch
+
+        loaded: Scenario | LoadedBehaviour = in_some_branch(file)
+    else:
+        loaded = load_scenario_or_behaviour(file)
+    if not isinstance(loaded, Scenario):
+        return _ValidFile(partial(_summarise_behaviour, loaded), loaded.warnings)
+    summary, option = partial(_summarise_scenario, loaded), loaded.baseline_option
+    notes = _collect_map_notes(option.journey, *(each.journey for each in loaded.options))
+    if not option.days:
+        return _ValidFile(summary, loaded.warnings, option.journey, notes=notes)
+    first, last = option.days[0].date, option.days[-1].date
+    warnings = (*loaded.warnings, *warn_of_unused_day_names(option.journey, first, last))
+    return _ValidFile(summary, warnings, option.journey, first, notes, loaded.describe_networks())
+
+
+def _summarise_scenario(scenario: Scenario) -> str:
+    """Return a one-line summary of a scenario's options, variants and map."""
+    journey, count = scenario.baseline_option.journey, len(scenario.options)
+    options = "" if count == 1 else _("{n} options, ").format(n=count)
+    if scenario.variants:
+        options += _("{n} variants, ").format(n=len(scenario.variants))
+    return _summarise_map(scenario.name, journey, options)
+
+
+def _summarise_map(name: str, journey: Journey, options: str = "") -> str:
+    """Summarise a journey map in one line by counting its main elements.
+
+    The elements are segments, needs, touchpoints and staff groups.
+    """
+    counts = (
+        (translate_plural("{n} segment", "{n} segments", len(journey.segments)), journey.segments),
+        (translate_plural("{n} need", "{n} needs", len(journey.needs)), journey.needs),
+        (
+            translate_plural("{n} touchpoint", "{n} touchpoints", len(journey.touchpoints)),
+            journey.touchpoints,
+        ),
+        (translate_plural("{n} staff group", "{n} staff groups", len(journey.staff)), journey.staff),
+    )
+    size = _(", ").join(text.format(n=len(parts)) for text, parts in counts)
+    return _("{part}: {option}").format(part=name, option=f"{options}{size}")
+
+
+def _summarise_behaviour(loaded: LoadedBehaviour) -> str:
+    """Return a line that counts the behaviour parameters, and how many cite no evidence."""
+    from journeysim.answer import collect_assumptions
+    from journeysim.market import NO_SOURCE
+
+    rows = collect_assumptions(loaded).parameters
+    unsourced = sum(parameter.source == NO_SOURCE for parameter in rows)
+    counts = (
+        lazy_format("{} assumptions, {} without a source", len(rows), unsourced)
+        if unsourced
+        else lazy_format("{} assumptions", len(rows))
+    )
+    return lazy_format("{}: {}", lazy_format(loaded.behaviour.behaviour), counts)

@@ -1,0 +1,130 @@
+"""The command `fit-churn`, which estimates churn from a bank's own tables of customers."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from journeysim.cli.commands.runs import JsonOption, LanguageOption, make_output_option
+from journeysim.cli.guard import print_json, print_stdout
+from journeysim.errors import InputError, format_command
+from journeysim.language import _
+
+DateOrderOption = Annotated[
+    str | None, typer.Option(metavar="dmy|mdy|ymd", help="Order of day, month and year in dates.")
+]
+
+
+def fit_churn(
+    customers: Annotated[
+        list[Path],
+        typer.Argument(
+            metavar="CUSTOMERS",
+            help="Tables of customers, cohorts or totals by period (CSV, Excel or Parquet).",
+        ),
+    ],
+    output: Annotated[
+        Path, make_output_option(metavar="FILE", help="The behaviour file to write or update.")
+    ] = Path("behaviour.yaml"),
+    tickets: Annotated[
+        list[Path] | None,
+        typer.Option(
+            metavar="LOG",
+            help="A ticket log with customer ids, to estimate how waiting affects churn; repeatable.",
+        ),
+    ] = None,
+    map_: Annotated[
+        str | None,
+        typer.Option(
+            "--map",
+            metavar="MAP",
+            help="The branch's journey map, for the scenario and for fitting survey scores.",
+        ),
+    ] = None,
+    figure: Annotated[
+        Path | None,
+        typer.Option(
+            metavar="FILE",
+            help="With --map, draw recorded and simulated churn against the wait (.png, .svg, .pdf).",
+        ),
+    ] = None,
+    column: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="MEANING=NAME",
+            help="Say what a column holds, such as left=Closed (see above); repeatable.",
+        ),
+    ] = None,
+    period: Annotated[
+        str | None,
+        typer.Option(
+            metavar="PERIOD",
+            help="Unit of tenures or totals: day, week, month, quarter, half-year or year.",
+        ),
+    ] = None,
+    values: Annotated[
+        str | None,
+        typer.Option(
+            metavar="KIND", help="What a table of cohorts or rates holds: counts, shares or percent."
+        ),
+    ] = None,
+    measure: Annotated[
+        str | None,
+        typer.Option(
+            metavar="KIND",
+            help="Whom a cohort's cells count: remaining, lost (in each period) or cumulative (lost so far).",
+        ),
+    ] = None,
+    since: Annotated[
+        str | None,
+        typer.Option(metavar="DATE", help="The first day on which a list of customers records departures."),
+    ] = None,
+    until: Annotated[
+        str | None,
+        typer.Option(
+            metavar="DATE", help="The last day that a list of customers covers; default: its latest date."
+        ),
+    ] = None,
+    date_order: DateOrderOption = None,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,  # noqa: ARG001 (the language is chosen before the command runs)
+) -> None:
+    """Estimate churn from a bank's own tables of customers."""
+    from journeysim import calibration
+    from journeysim.files import check_writable_file
+    from journeysim.market import DEFAULT_PRESET
+
+    check_writable_file(output)
+    if output.suffix not in (".yaml", ".yml"):
+        raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
+    if figure is not None:
+        from journeysim import report
+
+        report.get_image_format(figure)
+        check_writable_file(figure)
+    pairs = [text.partition("=") for text in column or ()]
+    fit = calibration.fit_churn(
+        customers,
+        tickets=tickets or None,
+        map=map_,
+        behaviour=output if output.is_file() else DEFAULT_PRESET,
+        columns={role: name for role, _sign, name in pairs},
+        period=period,
+        values=values,
+        measure=measure,
+        since=since,
+        until=until,
+        date_order=date_order,
+    )
+    if figure is not None:
+        report.save_figure(report.churn_and_satisfaction_by_wait(fit), figure)
+    loaded, scenario = calibration.write_behaviour(fit, output), calibration.write_scenario(fit, output)
+    if json_:
+        print_json(fit.to_dict() | {"behaviour_file": str(output), "scenario_file": str(scenario)})
+        return
+    print_stdout(calibration.customers_text(fit, loaded, output))
+    if figure is not None:
+        print_stdout(_("Wrote {}.").format(figure))
+    print_stdout(_("To try the estimates, run: {}").format(format_command("run", str(scenario))))

@@ -1,0 +1,609 @@
+"""The ``run``, ``report`` and ``export`` commands, and options that several commands share.
+
+Slow imports are deferred until a command runs, so that ``journeysim --help`` is fast.
+"""
+
+from __future__ import annotations
+
+import shutil
+import sys
+import time
+from collections.abc import Collection
+from contextlib import nullcontext
+from dataclasses import asdict, replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Literal
+
+import typer
+
+from journeysim.cli.guard import choose_language, print_json, print_stderr, print_stdout
+from journeysim.cli.outputs import (
+    DEFAULT_RUNS_FOLDER,
+    REPORT_NAME,
+    REPORT_SUFFIXES,
+    WORKBOOK_SUFFIX,
+    Destination,
+    check_output_file,
+    choose_saved_run,
+    mark_as_latest,
+    write_report_file,
+)
+from journeysim.errors import InputError, format_command
+from journeysim.language import (
+    Language,
+    _,
+    get_language,
+    lazy_format,
+    translate_lazy,
+    use_language,
+)
+
+if TYPE_CHECKING:
+    from journeysim.answer import Run, VariantComparison
+    from journeysim.cli.texts.tables import TableRequest
+    from journeysim.running import Watchers
+    from journeysim.scenario import Scenario
+
+_MIN_TIME_LIMIT_S = 0.001
+_PROGRESS_BAR_LINES = 2
+"""The number of terminal lines reserved for the progress bar below a preliminary answer."""
+
+
+def make_replications_option(minimum: int, text: str, flag: str = "--replications") -> Any:
+    """Return a command-line option for a number of replications.
+
+    The upper limit is the same as in a scenario file.
+    """
+    return typer.Option(flag, metavar="N", min=minimum, max=1_000_000, help=text)
+
+
+def make_output_option(metavar: str, *, help: str) -> Any:  # noqa: A002 -- as in `typer.Option`
+    """Return the option that says where a command writes its result."""
+    return typer.Option("-o", "--output", metavar=metavar, help=help)
+
+
+# Options shared by several commands.
+SeedOption = Annotated[int | None, typer.Option(metavar="N", min=0, max=2**63 - 1, help="Random seed.")]
+JobsOption = Annotated[
+    int | None,
+    typer.Option(metavar="N", min=1, max=1000, help="Worker processes; default: one per CPU core."),
+]
+ClusterOption = Annotated[
+    str | None,
+    typer.Option(
+        metavar="ADDRESS",
+        help="Run on the Dask scheduler at this address, such as tcp://HOST:8786.",
+    ),
+]
+JsonOption = Annotated[bool, typer.Option("--json", help="Print a JSON document instead of tables.")]
+DetailsOption = Annotated[
+    bool, typer.Option("--details", help="Print more results after the answer, and the names of all tables.")
+]
+TableOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--table",
+        metavar="NAME",
+        help="Print a table that --details names, or all of them with all; repeatable.",
+    ),
+]
+SetOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--set",
+        metavar="PATH=VALUE",
+        help="Change a value, such as staff.tellers.count=5, before each option's own changes; repeatable.",
+    ),
+]
+ResumeOption = Annotated[
+    bool,
+    typer.Option("--resume", help="Continue an interrupted run of the same command."),
+]
+RunsFolderOption = Annotated[
+    Path, typer.Option("--runs-dir", metavar="DIR", help="Folder that stores the runs.")
+]
+ResultOption = Annotated[
+    Path | None,
+    make_output_option(
+        metavar="PATH",
+        help="Also write the result to this .html, .xlsx or .json file, or store the run in this folder.",
+    ),
+]
+MonthsOption = Annotated[
+    int | None,
+    typer.Option(metavar="N", min=1, help="Months to simulate, with a market."),
+]
+PageFileOption = Annotated[
+    Path | None,
+    make_output_option(metavar="FILE", help="Write one standalone HTML file instead of starting a server."),
+]
+LanguageOption = Annotated[
+    Language | None,
+    typer.Option(
+        "--lang", metavar="en|zh", help="Language of the output; default: the map's, or else the system's."
+    ),
+]
+
+
+def run(
+    scenario: Annotated[
+        Path,
+        typer.Argument(
+            metavar="SCENARIO",
+            help="A scenario or journey map to simulate, or a saved run to display again.",
+        ),
+    ],
+    set_: SetOption = None,
+    days: Annotated[
+        int | None,
+        typer.Option(metavar="N", min=1, help="Open days to simulate, without a market."),
+    ] = None,
+    months: MonthsOption = None,
+    replications: Annotated[int | None, make_replications_option(1, "Simulations of each option.")] = None,
+    seed: SeedOption = None,
+    jobs: JobsOption = None,
+    cluster: ClusterOption = None,
+    engine: Annotated[
+        Literal["auto", "compiled", "simpy"],
+        typer.Option(metavar="NAME", help="Engine: auto, compiled or simpy. All give identical results."),
+    ] = "auto",
+    output: ResultOption = None,
+    runs_dir: RunsFolderOption = DEFAULT_RUNS_FOLDER,
+    within: Annotated[
+        str | None,
+        typer.Option(
+            "--time-limit",
+            metavar="DURATION",
+            help="Run as many simulations as fit in this time, such as 60s or 5min, but at least 2.",
+        ),
+    ] = None,
+    resume: ResumeOption = False,
+    no_reuse: Annotated[
+        bool,
+        typer.Option("--no-reuse", help="Copy no option's results from other runs."),
+    ] = False,
+    json_: JsonOption = False,
+    steps: Annotated[bool, typer.Option("--save-steps", help="Save every step of every visit.")] = False,
+    report: Annotated[
+        bool,
+        typer.Option("--report", help="Also write report.html in the run's folder."),
+    ] = False,
+    details: DetailsOption = False,
+    table: TableOption = None,
+    lang: LanguageOption = None,
+) -> None:
+    """Simulate every option of a scenario and recommend one."""
+    from journeysim.answer import VariantComparison, open_run, run_scenario, run_variants
+    from journeysim.cli.terminal import (
+        InterimAnswer,
+        add_months_change,
+        print_notes,
+        progress_bar,
+        read_scenario,
+    )
+    from journeysim.cli.texts.tables import TableRequest
+    from journeysim.files import check_writable_folder
+    from journeysim.running import (
+        Execution,
+        Reuse,
+        RunFolder,
+        TimeLimit,
+        describe_earlier_version_runs,
+        has_variants,
+        shared_workers,
+    )
+    from journeysim.scenario import CUSTOM_RULES_FILE, is_for_all_branches
+
+    started = time.monotonic()
+    within_s = None if within is None else _parse_time_limit(within)
+    destination = Destination.parse(output, runs_dir)
+    out = destination.runs_dir
+    continued = None
+    request = TableRequest.parse(details, table, as_json=json_)
+    display_options: dict[str, Any] = {"report": report, "request": request, "as_json": json_, "lang": lang}
+    if (scenario / "run.json").is_file() or has_variants(scenario):
+        if not resume and replications is None:
+            _reject_simulation_options(
+                scenario,
+                set_=set_,
+                days=days,
+                months=months,
+                seed=seed,
+                save_steps=steps or None,
+                time_limit=within,
+            )
+            if isinstance(saved := open_run(scenario), VariantComparison):
+                _show_comparison(saved, destination, **display_options)
+            else:
+                _show_answer(
+                    saved, destination, displayed_run=_add_saved_suggestions(saved), **display_options
+                )
+            return
+        folders = scenario.iterdir() if has_variants(scenario) else [scenario]
+        if not any(RunFolder(folder).is_of_earlier_version() for folder in folders):
+            if any(scenario.rglob(CUSTOM_RULES_FILE)):
+                problem = "this run has custom rules or processes, which only Python can simulate"
+                hint = "repeat the call that started the run, with resume=True or more replications"
+                raise InputError.at(str(scenario), problem, hint=hint)
+            out = scenario
+        elif out == DEFAULT_RUNS_FOLDER:
+            out = scenario.parent  # start a new run next to the old one
+        continued, scenario = scenario, scenario / "scenario.yaml"
+    if is_for_all_branches(scenario):
+        if days is not None:
+            problem = "this flag cannot be used with a scenario about all branches"
+            raise InputError.at("--days", problem, hint=lazy_format("write days: {} in the scenario", days))
+        changes = add_months_change(set_, months)
+        answer_bank_question(
+            scenario,
+            lang,
+            destination,
+            as_json=json_,
+            tables=request.names,
+            changes=changes,
+            replications=replications,
+            seed=seed,
+            jobs=jobs,
+        )
+        return
+    check_writable_folder(out)
+    with RunFolder(out).mended_by_resume():
+        loaded = read_scenario(
+            scenario,
+            set_,
+            seed,
+            replications,
+            months,
+            lang,
+            days=days,
+            with_variants=True,
+            with_backlogs=False,
+        )
+    language = choose_language(loaded, lang)
+    with use_language(language), shared_workers(jobs, cluster):
+        earlier = tuple(describe_earlier_version_runs(out, loaded, continued)) if resume else ()
+        print_notes([*loaded.describe_networks(), *earlier])
+        remaining_s = (
+            None if within_s is None else max(started + within_s - time.monotonic(), _MIN_TIME_LIMIT_S)
+        )
+        limit = None if remaining_s is None else TimeLimit(time.monotonic() + remaining_s)
+        interim_answer = InterimAnswer() if sys.stdout.isatty() and not json_ else None
+        with (
+            interim_answer or nullcontext(),
+            progress_bar(loaded.name, remaining_s, interim=interim_answer) as bar,
+        ):
+            watchers = replace(bar, first_runs=partial(_show_preliminary_answer, bar)) if bar.answer else bar
+            execution = Execution(None, None, jobs, cluster, out, resume, watchers)
+            reuse = Reuse.unless_disabled(out, is_wanted=not no_reuse)
+            simulate = run_variants if loaded.variants else run_scenario
+            result = simulate(
+                loaded, replace(execution, reuse=reuse), engine=engine, steps=steps, limit=limit
+            )
+            suggestions = None
+            is_map = loaded.is_bare_map if continued is None else _was_bare_map(loaded)
+            if is_map and not (json_ or within or isinstance(result, VariantComparison)):
+                from journeysim.search import run_suggested_options
+
+                suggestions = run_suggested_options(result, execution)
+        if reuse is not None and (line := reuse.describe("--no-reuse")):
+            print_stderr(line)
+        mark_as_latest(result)
+        if isinstance(result, VariantComparison):
+            _show_comparison(result, destination, **display_options)
+            return
+        result = replace(result, notes=tuple(dict.fromkeys((*earlier, *result.notes))))
+        if within is not None and result.asked > result.scenario.replications:
+            done = _("{} of {} simulations finished within {}")
+            print_stderr(done.format(result.scenario.replications, result.asked, within.strip()))
+    _save_forecasts(result, scenario)
+    _show_answer(
+        result,
+        destination,
+        displayed_run=result if suggestions is None else suggestions,
+        printed_notes=earlier,
+        **display_options,
+    )
+
+
+def _was_bare_map(scenario: Scenario) -> bool:
+    """Return whether saved results came from simulating a journey map without a scenario file.
+
+    The saved scenario then has one option, the map's name and no description.
+    """
+    is_named_after_map = scenario.name == scenario.baseline_option.journey.name
+    return len(scenario.options) == 1 and is_named_after_map and not scenario.description
+
+
+def _add_saved_suggestions(run: Run) -> Run:
+    """Load the what-if options that journeysim suggested when it simulated a journey map alone.
+
+    Other runs are returned unchanged.
+    """
+    if not _was_bare_map(run.scenario):
+        return run
+    from journeysim.search import load_suggested_options
+
+    return load_suggested_options(run)
+
+
+def _show_preliminary_answer(watchers: Watchers, run: Run) -> None:
+    """Show a provisional recommendation while the remaining replications are simulated."""
+    from journeysim.cli.texts.answer import format_preliminary_answer, get_terminal_width
+
+    max_lines = shutil.get_terminal_size().lines - _PROGRESS_BAR_LINES
+    watchers.best(
+        lambda: format_preliminary_answer(run.named_in(get_language()), get_terminal_width(), max_lines)
+    )
+
+
+def answer_bank_question(
+    question: Path,
+    lang: Language | None,
+    destination: Destination,
+    *,
+    as_json: bool,
+    tables: Collection[str],
+    budget: float | None = None,
+    **options: Any,
+) -> None:
+    """Print which branches gain most from a what-if option, or how to divide a budget among them.
+
+    ``options`` is passed to `rank_branches`.
+    """
+    from journeysim.cli.terminal import progress_bar, warn_unused_variants
+    from journeysim.cli.texts.ranking import format_allocation, format_ranking
+    from journeysim.review.bank_month import load_change_messages
+    from journeysim.search import best_for, rank_branches
+
+    if tables:
+        raise InputError.at("--table", "this flag cannot be used with a scenario about all branches")
+    with use_language(lang):
+        warn_unused_variants(question)
+        with progress_bar(question.stem) as watchers:
+            ranking = rank_branches(question, budget=budget, progress=watchers.replications, **options)
+        allocation, changed = (
+            None if budget is None else best_for(ranking, budget),
+            load_change_messages(question.parent),
+        )
+        document = {**asdict(ranking), **({} if allocation is None else {"spending": asdict(allocation)})}
+        if as_json:
+            print_json(document)
+        else:
+            print_stdout(
+                format_ranking(ranking, changed)
+                if allocation is None
+                else format_allocation(ranking, allocation, changed)
+            )
+        destination.save(lambda: document, None, as_json=as_json)
+
+
+def _save_forecasts(run: Run, question: Path) -> None:
+    """Save a run's forecasts in the bank's folder, for ``review`` to check against later records."""
+    if (question.parent / "records").is_dir():
+        from journeysim.review.realised_effects import save_forecasts
+
+        save_forecasts(run, question)
+
+
+def _reject_simulation_options(folder: Path, **options: object) -> None:
+    """Raise `InputError` if simulation options were given for a saved run that is only displayed."""
+    refused = [
+        f"--{name.rstrip('_').replace('_', '-')}" for name, value in options.items() if value is not None
+    ]
+    if refused:
+        problem = "these options cannot be used when displaying a saved run"
+        command = format_command("run", folder / "scenario.yaml")
+        raise InputError.at(
+            str(folder),
+            problem,
+            " ".join(refused),
+            lazy_format("to start a new run, add them to {}", command),
+        )
+
+
+def _show_answer(
+    run: Run,
+    destination: Destination,
+    *,
+    report: bool,
+    request: TableRequest,
+    as_json: bool,
+    lang: Language | None,
+    displayed_run: Run,
+    printed_notes: Collection[str] = (),
+) -> None:
+    """Print a simulation's recommendation and write any requested files.
+
+    Parameters
+    ----------
+    displayed_run : the run to display. For a map run without a scenario, it includes the suggested options.
+    printed_notes : notes that have already been printed and must not be repeated.
+    """
+    from journeysim.cli.terminal import print_notes
+    from journeysim.cli.texts.answer import format_answer, get_terminal_width
+
+    with use_language(choose_language(run.scenario, lang)):
+        print_notes(note for note in run.notes if note not in printed_notes)
+        shown = replace(displayed_run, notes=run.notes)
+        if as_json:
+            print_json(run.document)
+        else:
+            named_run = shown.named_in(get_language())
+            answer = format_answer(named_run, get_terminal_width(), in_full=request.has_details)
+            print_stdout(request.format(named_run, answer))
+        _write_files(run, shown, destination, report=report, as_json=as_json)
+
+
+def _show_comparison(
+    comparison: VariantComparison,
+    destination: Destination,
+    *,
+    report: bool,
+    request: TableRequest,
+    as_json: bool,
+    lang: Language | None,
+) -> None:
+    """Print a comparison of alternative sets of assumptions, and write any requested files."""
+    from journeysim.cli.terminal import print_notes
+    from journeysim.cli.texts.answer import get_terminal_width
+    from journeysim.cli.texts.variants import format_comparison
+
+    with use_language(choose_language(comparison.scenario, lang)):
+        print_notes(comparison.notes)
+        if as_json:
+            print_json(comparison.document)
+        else:
+            print_stdout(format_comparison(comparison, get_terminal_width(), request))
+        _write_files(comparison, comparison, destination, report=report, as_json=as_json)
+
+
+def _write_files(
+    run: Run | VariantComparison,
+    shown: Run | VariantComparison,
+    destination: Destination,
+    *,
+    report: bool,
+    as_json: bool,
+) -> None:
+    """Write the files of ``--report`` and ``--output``. Only a page presents ``shown``."""
+    page = run.folder / REPORT_NAME if report and run.folder else None
+    for file in filter(None, (page, destination.file)):
+        subject = run if file.suffix.lower() == WORKBOOK_SUFFIX else shown
+        replace(destination, file=file).save(lambda: run.document, subject, as_json=as_json)
+
+
+def _parse_time_limit(text: str) -> float:
+    """Parse the ``--time-limit`` duration, such as ``60 s`` or ``2min``, and return it in seconds."""
+    from journeysim.journey import parse_duration_option
+
+    minutes = parse_duration_option("--time-limit", text)
+    if minutes <= 0:
+        raise InputError.at("--time-limit", "a duration above 0 is required", text)
+    return minutes * 60
+
+
+def report(
+    folder: Annotated[
+        Path | None,
+        typer.Argument(
+            metavar="RUN", help="A saved run's folder, or a bank's folder; default: the latest run."
+        ),
+    ] = None,
+    output: Annotated[
+        Path | None,
+        make_output_option(
+            metavar="FILE",
+            help="The .html page or .xlsx workbook to write; default: report.html in the run's folder.",
+        ),
+    ] = None,
+    runs_dir: RunsFolderOption = DEFAULT_RUNS_FOLDER,
+    lang: LanguageOption = None,
+) -> None:
+    """Write the report for a saved simulation run or for the latest month of a bank's records."""
+    if folder is not None and (folder / "records").is_dir():
+        write_month_report(folder, output or folder / REPORT_NAME, lang)
+        return
+    from journeysim.answer import Run, open_run
+    from journeysim.cli.terminal import print_notes
+
+    if output is not None:
+        check_output_file(output, REPORT_SUFFIXES)
+    folder = choose_saved_run(folder, runs_dir, lang, "--report")
+    saved_run: Run | VariantComparison = open_run(folder)
+    if output is None:
+        output = folder / REPORT_NAME
+        check_output_file(output, REPORT_SUFFIXES)
+    with use_language(_find_language(saved_run, lang)):
+        print_notes(saved_run.notes)
+        if isinstance(saved_run, Run) and output.suffix.lower() != WORKBOOK_SUFFIX:
+            saved_run = _add_saved_suggestions(saved_run)
+        print_stdout(write_report_file(saved_run, output))
+
+
+def _find_language(run: Run | VariantComparison, lang: Language | None) -> Language:
+    from journeysim.answer import VariantComparison
+
+    journey = run.journey if isinstance(run, VariantComparison) else run.scenario.baseline_option.journey
+    return choose_language(journey, lang)
+
+
+def write_month_report(bank: Path, page: Path, lang: Language | None) -> None:
+    """Write the HTML report for a bank's latest month."""
+    from journeysim.review.page import write_month_page
+
+    check_output_file(page, (".html",))
+    with use_language(lang):
+        print_stdout(translate_lazy(lazy_format("Report saved to {}", write_month_page(bank, page))))
+
+
+def export(
+    format_: Annotated[
+        Literal["xes", "ocel", "csv", "parquet", "mermaid", "vidigi"],
+        typer.Option("--format", metavar="NAME", help="One of the formats above (required)."),
+    ],
+    folder: Annotated[
+        Path | None, typer.Argument(metavar="RUN", help="The folder of a saved run; default: the latest run.")
+    ] = None,
+    output: Annotated[
+        Path | None,
+        make_output_option(
+            metavar="FILE", help="The file to write; default: a file under exports/ in the run's folder."
+        ),
+    ] = None,
+    table: Annotated[
+        str | None,
+        typer.Option(
+            metavar="NAME",
+            help="Table for csv or parquet: steps (default), cases, or another that `run --details` names.",
+        ),
+    ] = None,
+    option: Annotated[
+        str | None,
+        typer.Option(
+            metavar="NAME",
+            help="The option to export; default: the baseline.",
+        ),
+    ] = None,
+    replication: Annotated[
+        int | None,
+        typer.Option(
+            metavar="N",
+            min=1,
+            help="The simulation to export as an event log, or as a table that is simulated again.",
+        ),
+    ] = None,
+    excel: Annotated[
+        bool,
+        typer.Option(
+            "--excel",
+            help="Write CSV that opens correctly in Excel (formats csv and vidigi).",
+        ),
+    ] = False,
+    runs_dir: RunsFolderOption = DEFAULT_RUNS_FOLDER,
+    lang: LanguageOption = None,
+) -> None:
+    """Export a saved run as an event log, a table or a diagram for other programs."""
+    from journeysim.answer import open_run
+    from journeysim.cli.terminal import print_notes
+    from journeysim.files import check_writable_file, check_writable_folder
+    from journeysim.report import (
+        EXPORTS_FOLDER,
+        check_export_options,
+        describe_excel_row_limit,
+        export as write,
+    )
+
+    check_export_options(format_, table=table, option=option, replication=replication, excel=excel or None)
+    if output is not None:
+        check_writable_file(output)
+    folder = choose_saved_run(folder, runs_dir, lang, "--save-steps")
+    saved_run = open_run(folder)
+    if output is None:
+        check_writable_folder(folder / EXPORTS_FOLDER)
+    with use_language(_find_language(saved_run, lang)):
+        print_notes(saved_run.notes)
+    path = write(saved_run, format_, output, table=table, option=option, replication=replication, excel=excel)
+    print_stdout(str(path))
+    if excel and (advice := describe_excel_row_limit(path)):
+        print_notes([advice])

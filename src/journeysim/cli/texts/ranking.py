@@ -1,0 +1,159 @@
+"""The terminal output of ``journeysim run`` for a scenario that covers all branches of a bank."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from journeysim.answer import amount, format_currency, format_signed
+from journeysim.cli.texts.answer import compute_label_indent
+from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
+from journeysim.review.summary import describe_limitations, describe_trust_levels
+from journeysim.search import BranchRanking, Offer, Spread
+from journeysim.statistics import Estimate
+from journeysim.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.units import format_duration
+
+
+def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
+    """Format the ranking of branches by how much an option improves their service.
+
+    ``changed`` holds lines on what has changed in the branches in recent weeks.
+    """
+    target = format_duration(ranking.target_wait_min)
+    answer = [
+        sentence for option in ranking.moves for sentence in _describe_transfer(ranking, option, target)
+    ]
+    if ranking.option not in ranking.moves:
+        answer = [*_describe_best_branch(ranking, target), *answer]
+    title = _("Additional customers a day served within {target}").format(target=target)
+    head = ["", _("service level\ntoday, %"), *ranking.branches[0].gains]
+    rows = [
+        [branch.branch, f"{100 * branch.today:.0f}", *map(_format_gain, branch.gains.values())]
+        for branch in ranking.branches
+    ]
+    return _format_page(ranking, changed, answer, DataTable(title, head, rows))
+
+
+def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
+    """Yield sentences on the branch where an option helps most, and on branches that are nearly tied."""
+    best = ranking.branches[0]
+    best_gain = best.gains[ranking.option]
+    if best_gain.low <= 0:
+        yield _("{option} does not clearly help in any branch.").format(option=ranking.option)
+        return
+    yield _("{option} helps most in {branch}: {n} more customers a day are served within {target}.").format(
+        option=ranking.option, branch=best.branch, n=f"{best_gain.mean:.0f}", target=target
+    )
+    if ranking.as_good:
+        branches = translate_lazy(join_names(ranking.as_good))
+        yield _("It may help just as much in {branches}.").format(branches=branches)
+
+
+def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
+    """Describe the gains of an option that affects only certain branches, such as a staff transfer."""
+    total = ranking.together(option)
+    sentence = _("{option}: in total, {n} more customers a day ({low} to {high}) are served within {target}.")
+    ends = [total.low, total.high]
+    if total.high < 0:
+        sentence = _(
+            "{option}: in total, {n} fewer customers a day ({low} to {high}) are served within {target}."
+        )
+        ends = [-total.high, -total.low]
+    elif total.low <= 0:
+        sentence = _(
+            "{option} makes no clear difference to the total number of customers served within {target}."
+        )
+    low, high = (f"{end:.0f}" for end in ends)
+    yield sentence.format(option=option, n=f"{abs(total.mean):.0f}", low=low, high=high, target=target)
+    gains = {branch.branch: branch.gains[option].mean for branch in ranking.branches}
+    parts = [
+        lazy_format(
+            gettext_noop("{} gains {}") if gain > 0 else gettext_noop("{} loses {}"),
+            branch,
+            f"{abs(gain):.0f}",
+        )
+        for branch, gain in gains.items()
+        if round(gain)
+    ]
+    if parts:
+        yield translate_lazy(join_messages(parts)) + _(".")
+
+
+def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Sequence[str]) -> str:
+    """Format the recommended split of a budget among branches, with the gain from each investment."""
+    target, money = format_duration(ranking.target_wait_min), format_currency(ranking.currency)
+    if not allocation.bought:
+        return _format_page(ranking, changed, [_describe_unspent_budget(allocation, money)], None)
+    answer = _(
+        "Spend {sum} a year in {branches}: {n} more customers a day ({low} to {high}) are served within "
+        "{target}."
+    ).format(
+        sum=f"{amount(allocation.cost)} {money}".rstrip(),
+        branches=translate_lazy(join_names([offer.branch for offer in allocation.bought])),
+        n=f"{allocation.gain.mean:.0f}",
+        low=f"{allocation.gain.low:.0f}",
+        high=f"{allocation.gain.high:.0f}",
+        target=target,
+    )
+    sentences = [answer]
+    if allocation.as_good:
+        as_good = _("The last part of the budget may achieve just as much in {branches}.")
+        sentences.append(as_good.format(branches=translate_lazy(join_names(allocation.as_good))))
+    head = [
+        _("In order of priority"),
+        _("annual\ncost") + (f"\n{money}" if money else ""),
+        _("more customers a day\nserved within target"),
+    ]
+    rows = [
+        [_format_offer(offer), amount(offer.cost), _format_gain(offer.gain)] for offer in allocation.bought
+    ]
+    return _format_page(ranking, changed, sentences, DataTable("", head, rows))
+
+
+def _describe_unspent_budget(allocation: Spread, money: str) -> str:
+    if allocation.cheapest is None:
+        return _("Do not spend the budget: none of the changes tested clearly helps in any branch.")
+    return _(
+        "Every change that helps costs more than {budget} a year. The cheapest is {change}, at {cost} a year."
+    ).format(
+        budget=f"{amount(allocation.budget)} {money}".rstrip(),
+        change=_format_offer(allocation.cheapest),
+        cost=f"{amount(allocation.cheapest.cost)} {money}".rstrip(),
+    )
+
+
+def _format_offer(offer: Offer) -> str:
+    """Format a candidate investment as the what-if option's name followed by the branch's name."""
+    return _("{options}, {branch}").format(options=offer.option, branch=offer.branch)
+
+
+def _format_page(
+    ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: DataTable | None
+) -> str:
+    """Lay out a recommendation that covers several branches, with its table and caveats."""
+    trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]
+    trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
+    omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]
+    label, parts = (
+        _("Recommendation"),
+        {_("Based on"): trust, _("What changed"): changed, _("Left out"): omitted},
+    )
+    indent = compute_label_indent(label, *parts)
+    return "\n".join(
+        [
+            *wrap_text(ranking.question, ""),
+            "",
+            *format_labelled(label, answer, indent),
+            *(["", *table.format_lines()] if table else []),
+            *([""] if trust or changed or omitted else []),
+            *(line for heading, texts in parts.items() for line in format_labelled(heading, texts, indent)),
+        ]
+    )
+
+
+def _format_gain(gain: Estimate) -> str:
+    """Format a gain with its confidence interval, or as a dash if the option has no effect."""
+    if gain.low == gain.high == 0:
+        return "\N{EN DASH}"
+    low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))
+    return _("{middle} ({low} to {high})").format(middle=format_signed(gain.mean), low=low, high=high)

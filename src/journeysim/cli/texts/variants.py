@@ -1,0 +1,52 @@
+"""The terminal output of a run with variants."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from journeysim.answer import VariantComparison
+from journeysim.cli.texts.answer import (
+    capitalise_lines,
+    compute_label_indent,
+    format_answer,
+    format_title,
+)
+from journeysim.cli.texts.tables import TableRequest
+from journeysim.errors import format_command, format_report_hint
+from journeysim.language import _
+from journeysim.text_tables import DataTable, format_labelled, wrap_text
+
+
+def format_comparison(comparison: VariantComparison, width: int, request: TableRequest) -> str:
+    """Format a comparison of simulation results under alternative sets of assumptions.
+
+    The text consists of a conclusion and a table, followed by whatever is requested for each variant.
+    """
+    folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
+    more = [] if request.has_details else [_("full results of each variant: add --details")]
+    if comparison.folder is not None:
+        more.append(format_report_hint(comparison.folder))
+        more.append(_("a single variant: {command}").format(command=format_command("run", Path(folders[0]))))
+    answer = _("Answer") if comparison.verdict == "no_choice" else _("Recommendation")
+    notes, basis, commands = _("Notes"), _("Based on"), _("Next steps")
+    indent = compute_label_indent(answer, notes, basis, commands)
+    table = comparison.format_table()
+    blocks = [
+        format_title(comparison.name, comparison.description, width),
+        format_labelled(answer, [comparison.write_answer()], indent, width),
+        [
+            *DataTable("", table.head, table.rows).format_lines(width),
+            *(line for note in table.notes for line in wrap_text(note, "", width)),
+        ],
+        [
+            *format_labelled(notes, comparison.write_notes(), indent, width),
+            *format_labelled(basis, comparison.write_basis(), indent, width),
+            # Commands are not wrapped, so that users can copy them.
+            *format_labelled(commands, capitalise_lines(more), indent, sys.maxsize),
+        ],
+    ]
+    text = "\n\n".join("\n".join(block) for block in blocks)
+    runs = list(comparison.runs.values())
+    answers = [format_answer(run, width, in_full=True) for run in runs] if request.has_details else []
+    return request.format_variants(runs, text, answers)

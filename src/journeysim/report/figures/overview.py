@@ -1,0 +1,100 @@
+"""The figures that `Run.plot` draws."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from inspect import signature
+from math import ceil
+
+import polars as pl
+from matplotlib.figure import Figure
+
+from journeysim.answer import Run
+from journeysim.language import Language, _, gettext_noop, use_language
+from journeysim.report.caller_axes import AxesLike
+from journeysim.report.figures.curves import reputation_by_month, retention_curve
+from journeysim.report.figures.days import queue_lengths_by_time, utilisation_by_hour, wait_by_time
+from journeysim.report.figures.markets import churn_by_reason, customers_by_rung, told_by_month
+from journeysim.report.figures.options import build_metric_label, gains_by_world, option_differences
+from journeysim.report.figures.visits import emotion_curve, outcome_flows
+from journeysim.report.run_inputs import choose_language
+from journeysim.report.sheet import (
+    COLOURS,
+    create_panels,
+    get_interval_bounds,
+    label_rows,
+    open_figure,
+    wrap_label,
+)
+
+_WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
+_CHAIN = (
+    "wait_mean_min",
+    "good_visits_fraction",
+    "satisfied_fraction",
+    "told_bad",
+    "retained_fraction",
+    "customers_end",
+)
+
+
+def plot_run(run: Run, kind: str, ax: AxesLike | None, language: Language | None) -> Figure:
+    """Plot one of a run's main figures; see `Run.plot`."""
+    if kind not in _KINDS:
+        raise ValueError(f"kind: one of {', '.join(_KINDS)} is required, found {kind!r}")
+    plot = _KINDS[kind]
+    with use_language(language := choose_language(run, language)):
+        return plot(
+            run, ax=ax, **({"language": language} if "language" in signature(plot).parameters else {})
+        )
+
+
+def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
+    """Plot the chain from waits to retention, or the waits if the run has no market. See `Run.plot`."""
+    overall = run.summary.filter(scope="all", month=0).drop_nulls("mean")
+    has_market = run.scenario.baseline_option.market is not None
+    metrics = [metric for metric in (_CHAIN if has_market else _WAITS) if metric in overall["metric"]]
+    if not metrics:
+        raise ValueError("run: nobody joined a queue, so there are no waits to plot; see run.summary")
+    title = gettext_noop("From waits to retention") if has_market else gettext_noop("Waits")
+    with use_language(language := choose_language(run, language)):
+        if has_market and len(run) > 1:
+            title = _("From waits to retention: difference from the baseline")
+            return option_differences(run, metrics, ax=ax, title=title, language=language)
+        if not has_market and run.has_steps:
+            return wait_by_time(run, ax=ax)
+        return _plot_levels(overall, metrics, run.keys(), _(title), ax)
+
+
+def _plot_levels(
+    overall: pl.DataFrame, metrics: list[str], options: list[str], title: str, ax: AxesLike | None
+) -> Figure:
+    """Plot each option's mean and 95% confidence interval, with one panel per metric."""
+    with open_figure(title, ceil(len(metrics) / 3) * (0.8 + 0.35 * len(options)) + 0.3, ax) as figure:
+        for metric, axes in zip(metrics, create_panels(figure, len(metrics), 3, share_x=False), strict=True):
+            rows, label = overall.filter(metric=metric), build_metric_label(metric)
+            places = [options.index(option) for option in rows["option"]]
+            low, high = get_interval_bounds(rows)
+            axes.hlines(places, low * label.factor, high * label.factor, color=COLOURS[0], linewidth=1.8)
+            axes.plot(rows["mean"].to_numpy() * label.factor, places, "o", color=COLOURS[0])
+            axes.set_xlabel(wrap_label(label.format_for_value(), 26))
+            axes.locator_params(axis="x", nbins=3)
+            label_rows(axes, [wrap_label(option, 26) for option in options])
+    return figure
+
+
+_KINDS: Mapping[str, Callable[..., Figure]] = {
+    "overview": plot_overview,
+    "differences": option_differences,
+    "emotions": emotion_curve,
+    "waits": wait_by_time,
+    "queues": queue_lengths_by_time,
+    "utilisation": utilisation_by_hour,
+    "routes": outcome_flows,
+    "npv": gains_by_world,
+    "retention": retention_curve,
+    "churn": churn_by_reason,
+    "loyalty": customers_by_rung,
+    "word_of_mouth": told_by_month,
+    "reputation": reputation_by_month,
+}

@@ -1,0 +1,465 @@
+"""The report's causal chain: waits, how visits felt, word of mouth, retention and money.
+
+Each part has one picture and one sentence. A run gets only the parts for which it has results.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+
+from journeysim.answer import (
+    CUSTOMERS,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
+    SATISFIED_VISITS,
+    SERVICE_LEVEL,
+    EffectSize,
+    OptionResult,
+    Recommendation,
+    Scorecard,
+    compute_very_satisfied_share,
+    estimate_retention,
+    format_change,
+    format_days_phrase,
+    format_level,
+    format_need,
+    format_signed,
+    format_target,
+    format_value,
+)
+from journeysim.language import _, translate_name
+from journeysim.report.html.chain_money import build_money_part
+from journeysim.report.html.chain_parts import (
+    ChainContext,
+    ChainPart,
+    OptionSelection,
+    compose_sentence,
+    describe_no_difference,
+    get_mean,
+    label_months,
+    qualify,
+)
+from journeysim.report.html.page_charts import Bar, BarChart, lay_out_lines
+from journeysim.units import HALF_HOUR_MIN, format_time
+
+_MAX_HOUR_LABELS = 10
+_MIN_VISITS_FRACTION = 0.1
+"""Half hours with less than this fraction of the mean number of visits are too noisy to plot."""
+_MIN_LATE_PERCENT = 1.0
+"""The time of day is worth plotting only if this percentage of customers misses the target at some time."""
+_MIN_CASE_DAYS = 1.0
+"""If a case takes at least this many days, the days matter more to customers than the minutes in a queue."""
+_MIN_VISIBLE_GAP = 0.25
+"""Retention curves are hard to tell apart if their gap is below this fraction of the baseline's loss."""
+_RETAINED = "retained_fraction"
+
+
+def build_chain(card: Scorecard, advice: Recommendation) -> tuple[ChainPart, ...]:
+    """Build the report sections that trace cause and effect, from waiting times to profit."""
+    context = ChainContext(card, advice)
+    builders = (_build_waits, _build_feelings, _build_word_of_mouth, _build_retention, build_money_part)
+    return tuple(filter(None, (build(context) for build in builders)))
+
+
+def _build_waits(context: ChainContext) -> ChainPart | None:
+    """Build the report section on how long customers wait.
+
+    For multi-visit cases, the section shows how long the cases take. For single visits, it shows who misses
+    the target wait.
+    """
+    metric = DAYS_TO_SUCCESS if context.card.has_outcomes else DAYS_TO_RESOLUTION
+    if get_mean(context.baseline, metric) >= _MIN_CASE_DAYS:
+        return _build_case_durations(context, metric)
+    if math.isnan(get_mean(context.baseline, SERVICE_LEVEL)):
+        return None
+    return _build_waits_by_time(context) or _build_waits_by_option(context)
+
+
+def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
+    card, selection = context.card, context.select_by_metric(metric)
+    key, options = card.list_shown_keys(metric)[0], (context.baseline, *selection.options)
+    effects = {option.name: card.get_effect(option, metric, key.scope, key.name) for option in options}
+    rising = [option.name for option in options if card.is_rising(option, key)]
+    bars = tuple(
+        Bar(
+            translate_name(name),
+            (("neutral", effect.after),),
+            _("rising") if name in rising else format_value(effect, effect.after),
+        )
+        for name, effect in effects.items()
+    )
+    finding, title = (
+        (_("A successful case takes {days} days on average"), _("Days from the first contact to success"))
+        if metric == DAYS_TO_SUCCESS
+        else (_("A case takes {days} days on average"), _("Days from the first contact to the last"))
+    )
+    finding, clause = finding.format(days=bars[0].text), ""
+    if context.baseline.name in rising:
+        finding = _("A case takes ever longer, because a team is overloaded")
+    elif key.scope == "need":
+        finding = _("{clause} for {need}").format(clause=finding, need=format_need(key.name))
+    if (option := selection.named) is not None and option.name in rising:
+        clause = _("with “{option}”, the backlog keeps growing").format(option=option.name)
+    elif option is not None:
+        effect = effects[option.name]
+        change = _("with “{option}”, it takes {days} days").format(
+            option=option.name, days=format_value(effect, effect.after)
+        )
+        clause = (
+            describe_no_difference(option)
+            if effect.size is EffectSize.SAME
+            else qualify(change, is_significant=effect.is_significant)
+        )
+    sentence = compose_sentence(finding, clause)
+    return ChainPart("waits", _("The waits"), sentence, bars=BarChart(title, bars), note=selection.note)
+
+
+def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
+    """Plot the share of customers who wait longer than the target, by time of arrival.
+
+    The result is None if hardly anybody misses the target.
+    """
+    card, half_hours = context.card, context.card.run.half_hours
+    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in card.options}
+    today = late[context.baseline.name]
+    if len(today) < 2 or max(today.values()) < _MIN_LATE_PERCENT:
+        return None
+
+    def measure_gap(option: OptionResult) -> float:
+        gaps = [abs(value - today[at]) for at, value in late[option.name].items() if at in today]
+        return sum(gaps) if gaps else math.nan
+
+    selection, clause = context.select(measure_gap), ""
+    peaks = {name: max(shares, key=shares.__getitem__) for name, shares in late.items() if shares}
+    starts = {name: peak - HALF_HOUR_MIN // 2 for name, peak in peaks.items()}
+    labels = {context.baseline.name: f"{max(today.values()):.0f}%"}
+    if (named := selection.named) is not None:
+        worst = f"{max(late[named.name].values()):.0f}%"
+        clause = _describe_own_peak(card, named, starts[named.name], starts[context.baseline.name], worst)
+        labels[named.name] = worst if clause else ""
+        clause = clause or _describe_shortfall_change(card, named, SERVICE_LEVEL)
+    series = context.build_series(
+        selection, lambda option: late[option.name], lambda option: labels.get(option.name, "")
+    )
+    first, last = min(today), max(today) + HALF_HOUR_MIN // 2
+    hours = range(60 * (first // 60), last + 1, 60 * math.ceil((last - first) / 60 / _MAX_HOUR_LABELS))
+    chart = lay_out_lines(
+        _("Customers not served within {target}, by arrival time").format(target=format_target(card)),
+        series,
+        {hour: format_time(hour) for hour in hours},
+        unit="%",
+        marks_peaks=True,
+        step=HALF_HOUR_MIN,
+    )
+    finding = _(
+        "In the worst half hour, from {time}, {peak} of customers are not served within {target} ({share} "
+        "over the whole day)"
+    ).format(
+        time=format_time(starts[context.baseline.name]),
+        peak=series[0].label,
+        share=_format_shortfall(card, context.baseline, SERVICE_LEVEL),
+        target=format_target(card),
+    )
+    sentence = compose_sentence(finding, clause)
+    return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
+
+
+def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_start: int, late: str) -> str:
+    """Describe an option's own worst half hour, in which the share ``late`` miss the target.
+
+    The result is empty if the option makes no difference, or if it changes only some days.
+    """
+    names = (card.run.half_hours[each] for each in (start, today_start))
+    effects = [card.get_effect(option, SERVICE_LEVEL, "half_hour", name) for name in names]
+    effects.append(card.get_effect(option, SERVICE_LEVEL))
+    if all(effect.size is EffectSize.SAME for effect in effects) or _describe_day_change(card, option):
+        return ""
+    clause = (
+        _("with “{option}”, the share is {peak} ({share} over the whole day)")
+        if start == today_start
+        else _("with “{option}”, the worst half hour is from {time}, at {peak} ({share} over the whole day)")
+    ).format(
+        option=option.name,
+        time=format_time(start),
+        peak=late,
+        share=_format_shortfall(card, option, SERVICE_LEVEL),
+    )
+    return qualify(clause, is_significant=any(effect.is_significant for effect in effects))
+
+
+def _describe_day_change(card: Scorecard, option: OptionResult) -> str:
+    """Describe how a what-if option affects waits on the days to which it applies.
+
+    An average over all days would hide this effect.
+    """
+    day = card.find_day_effect(option)
+    if day is None or not day.is_significant:
+        return ""
+    return _("with “{option}”, the whole day's share {days} goes from {before} to {after}").format(
+        option=option.name,
+        days=format_days_phrase(day.key.name),
+        before=format_level(day, 1 - day.before),
+        after=format_level(day, 1 - day.after),
+    )
+
+
+def _compute_late_by_half_hour(option: OptionResult, names: Mapping[int, str]) -> dict[int, float]:
+    """Return the percentage of customers who wait longer than the target, for each half hour.
+
+    The keys are the midpoints of the half hours.
+    """
+    half_hours = option.by("half_hour")
+    visits = [metrics["visits_per_day"].mean for metrics in half_hours.values()]
+    return {
+        start + HALF_HOUR_MIN // 2: 100 * (1 - half_hours[name][SERVICE_LEVEL].mean)
+        for start, name in names.items()
+        if name in half_hours
+        and half_hours[name]["visits_per_day"].mean > _MIN_VISITS_FRACTION * sum(visits) / len(visits)
+        and not math.isnan(half_hours[name][SERVICE_LEVEL].mean)
+    }
+
+
+def _build_waits_by_option(context: ChainContext) -> ChainPart:
+    card, selection = context.card, context.select_by_metric(SERVICE_LEVEL)
+    bars = []
+    for option in (context.baseline, *selection.options):
+        effect = card.get_effect(option, SERVICE_LEVEL)
+        bars.append(
+            Bar(
+                translate_name(option.name),
+                (("bad", 1 - effect.after), ("good", effect.after)),
+                format_level(effect, effect.after),
+                _format_shortfall(card, option, SERVICE_LEVEL),
+            )
+        )
+    target = format_target(card)
+    chart = BarChart(
+        _("Customers by their wait"),
+        tuple(bars),
+        (
+            ("bad", _("not served within {target}").format(target=target)),
+            ("good", _("served within {target}").format(target=target)),
+        ),
+    )
+    sentence = compose_sentence(
+        _("{share} of customers are not served within {target}").format(
+            share=bars[0].left_text, target=target
+        ),
+        _describe_shortfall_change(card, selection.named, SERVICE_LEVEL),
+    )
+    return ChainPart("waits", _("The waits"), sentence, bars=chart, note=selection.note)
+
+
+def _format_shortfall(card: Scorecard, option: OptionResult, metric: str) -> str:
+    """Format the complement of a percentage metric, such as 14% for a service level of 86%.
+
+    The result is rounded like the metric in the recommendation.
+    """
+    effect = card.get_effect(option, metric)
+    return format_level(effect, 1 - effect.after)
+
+
+def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, metric: str) -> str:
+    """Describe how a what-if option changes the share of visits with long waits or unhappy customers."""
+    if option is None:
+        return ""
+    effect = card.get_effect(option, metric)
+    if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(card, option)):
+        return on_its_days
+    if effect.size is EffectSize.SAME:
+        return describe_no_difference(option)
+    clause = (
+        _("with “{option}”, that share falls to {share}")
+        if effect.gain > 0
+        else _("with “{option}”, that share rises to {share}")
+    ).format(option=option.name, share=_format_shortfall(card, option, metric))
+    return qualify(clause, is_significant=effect.is_significant)
+
+
+def _build_feelings(context: ChainContext) -> ChainPart | None:
+    """Build the report section on how satisfied customers are with their visits."""
+    card = context.card
+    if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
+        return None
+    selection, bars = context.select_by_metric(SATISFIED_VISITS), []
+    # In a market, the first page's "satisfied" is the customers' lasting attitude, so visits are good or bad.
+    share, finding, *labels = (
+        (
+            _("{share} good"),
+            _("{share} of visits are a bad experience"),
+            _("poor"),
+            _("fairly good"),
+            _("very good"),
+        )
+        if card.has_market
+        else (
+            _("{share} satisfied"),
+            _("{share} of visits leave the customer dissatisfied"),
+            *(_("dissatisfied"), _("fairly satisfied"), _("very satisfied")),
+        )
+    )
+    for option in (context.baseline, *selection.options):
+        effect = card.get_effect(option, SATISFIED_VISITS)
+        satisfied = effect.after
+        very = compute_very_satisfied_share(satisfied, get_mean(option, "visit_promoter_score"))
+        very = 0.0 if math.isnan(very) else very
+        bars.append(
+            Bar(
+                translate_name(option.name),
+                (("bad", 1 - satisfied), ("neutral", satisfied - very), ("good", very)),
+                share.format(share=format_level(effect, satisfied)),
+                _format_shortfall(card, option, SATISFIED_VISITS),
+            )
+        )
+    chart = BarChart(
+        _("Visits by how the customer felt afterwards"),
+        tuple(bars),
+        (("bad", labels[0]), ("neutral", labels[1]), ("good", labels[2])),
+    )
+    sentence = compose_sentence(
+        finding.format(share=bars[0].left_text),
+        _describe_shortfall_change(card, selection.named, SATISFIED_VISITS),
+    )
+    return ChainPart("feelings", _("How visits felt"), sentence, bars=chart, note=selection.note)
+
+
+def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
+    """Compare the numbers of people who hear of bad and of good visits in an average month."""
+    market = context.card.run.scenario.baseline_option.market
+    if market is None:
+        return None
+    told = {
+        option.name: (
+            get_mean(option, "told_bad") / market.months,
+            get_mean(option, "told_good") / market.months,
+        )
+        for option in context.card.options
+    }
+    if not any(bad + good > 0 for bad, good in told.values()):
+        return None
+    bad, good = told[context.baseline.name]
+    selection = context.select(
+        lambda option: abs(told[option.name][0] - bad) + abs(told[option.name][1] - good)
+    )
+    bars = []
+    for option in (context.baseline, *selection.options):
+        its_bad, its_good = told[option.name]
+        name = translate_name(option.name)
+        bars.append(Bar(name, (("bad", -its_bad), ("good", its_good)), f"{its_good:,.0f}", f"{its_bad:,.0f}"))
+    chart = BarChart(
+        _("People told in an average month"),
+        tuple(bars),
+        (("bad", _("of a bad visit")), ("good", _("of a good visit"))),
+    )
+    finding = _("Each month, {bad} people hear of a bad visit and {good} of a good one")
+    clause = ""
+    if (named := selection.named) is not None:
+        its_bad, its_good = told[named.name]
+        more_bad, more_good = round(its_bad) - round(bad), round(its_good) - round(good)
+        clause = _describe_stories(context.card, named, more_bad, more_good)
+    sentence = compose_sentence(finding.format(bad=bars[0].left_text, good=bars[0].text), clause)
+    return ChainPart("stories", _("What people told each other"), sentence, bars=chart, note=selection.note)
+
+
+def _describe_stories(card: Scorecard, option: OptionResult, more_bad: int, more_good: int) -> str:
+    """Return a phrase that describes a what-if option's clearest effect on word of mouth.
+
+    ``more_bad`` and ``more_good`` are the changes per month in the number of people told.
+    """
+    bad = (
+        _("with “{option}”, {n} more hear of a bad visit")
+        if more_bad > 0
+        else _("with “{option}”, {n} fewer hear of a bad visit")
+    )
+    good = (
+        _("with “{option}”, {n} more hear of a good visit")
+        if more_good > 0
+        else _("with “{option}”, {n} fewer hear of a good visit")
+    )
+    effects = [
+        (card.get_comparison(option, metric).real, abs(change), clause)
+        for metric, change, clause in (("told_bad", more_bad, bad), ("told_good", more_good, good))
+        if change
+    ]
+    if not effects:
+        return describe_no_difference(option)
+    is_significant, count, clause = max(effects)
+    return qualify(clause.format(option=option.name, n=f"{count:,}"), is_significant=is_significant)
+
+
+def _build_retention(context: ChainContext) -> ChainPart | None:
+    """Plot the share of the bank's initial customers who remain after each month.
+
+    Small gaps between the what-if options are magnified.
+    """
+    curves = estimate_retention(context.card.run.metrics).get("", {})
+    if context.baseline.name not in curves:
+        return None
+    by_month = {option.name: option.by_month().get("retained", []) for option in context.card.options}
+    today, months = by_month[context.baseline.name], len(by_month[context.baseline.name])
+    gaps = {
+        name: dict(
+            enumerate([0.0, *(count.mean - base.mean for count, base in zip(counts, today, strict=True))])
+        )
+        for name, counts in by_month.items()
+        if name in curves
+    }
+    selection = context.select(
+        lambda option: max(map(abs, gaps.get(option.name, {}).values()), default=math.nan)
+    )
+    largest_gap = max((abs(gaps[option.name][months]) for option in selection.options), default=0.0)
+    lost = today[-1].mean * (1 / curves[context.baseline.name].mean[-1] - 1)
+    is_magnified = 1 <= largest_gap < _MIN_VISIBLE_GAP * lost
+    series = context.build_series(
+        selection,
+        lambda option: dict(enumerate((100 * curves[option.name].mean).tolist())),
+        lambda option: (
+            f"{curves[option.name].mean[-1]:.0%}"
+            if option is context.baseline or (largest_gap >= 1 and not is_magnified)
+            else ""
+        ),
+    )
+    ticks, x_title = label_months(months), _("month")
+    title = _("Initial customers who remain")
+    charts = [lay_out_lines(title, series, ticks, unit="%", x_title=x_title, reference=100.0)]
+    if is_magnified:
+        differences = context.build_series(
+            selection,
+            lambda option: gaps[option.name],
+            lambda option: "" if option is context.baseline else format_signed(gaps[option.name][months]),
+        )
+        title = _("Close-up: customers kept, compared with {baseline}").format(baseline=context.baseline.name)
+        charts.append(lay_out_lines(title, differences, ticks, x_title=x_title))
+    finding = _("{share} of the initial customers remain at the end of month {months}").format(
+        share=series[0].label, months=months
+    )
+    sentence = compose_sentence(finding, _describe_retention(context.card, selection, gaps, months))
+    return ChainPart("retention", _("Retention"), sentence, tuple(charts), series, note=selection.note)
+
+
+def _describe_retention(
+    card: Scorecard, selection: OptionSelection, gaps: Mapping[str, Mapping[int, float]], months: int
+) -> str:
+    """Return a phrase on how many more or fewer customers a what-if option retains.
+
+    The phrase covers both the initial customers and the total gain in customers.
+    """
+    if (option := selection.named) is None:
+        return ""
+    kept, total = round(gaps[option.name][months]), card.get_effect(option, CUSTOMERS)
+    if not kept:
+        clause = _("“{option}” keeps about as many of them").format(option=option.name)
+    else:
+        clause = qualify(
+            (
+                _("“{option}” keeps {n} more of them") if kept > 0 else _("“{option}” loses {n} more of them")
+            ).format(option=option.name, n=f"{abs(kept):,}"),
+            is_significant=card.get_comparison(option, _RETAINED).real,
+        )
+    if not total.is_significant or total.rounded_change == kept:
+        return clause
+    # The first page quotes the total, which would otherwise seem to contradict this number.
+    return _("{effect} ({total} customers in all, counting newcomers)").format(
+        effect=clause, total=format_change(total)
+    )

@@ -1,0 +1,320 @@
+"""The last part of the report's causal chain: what each option costs and earns."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+
+from journeysim.answer import (
+    DAILY_NET_VALUE,
+    NPV,
+    OptionResult,
+    Scorecard,
+    choose_column_scale,
+    choose_npv_scale,
+    format_currency,
+    format_entered_money,
+    format_money,
+    format_npv,
+    format_option_npv,
+    format_period,
+    format_signed,
+)
+from journeysim.answer.decision.word_of_mouth import split_gain
+from journeysim.answer.wording.figures import format_npv_parts
+from journeysim.answer.wording.sentences import format_range
+from journeysim.language import _, join_sentences, translate_name
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
+from journeysim.report.html.chain_parts import (
+    ChainContext,
+    ChainPart,
+    compose_sentence,
+    describe_no_difference,
+    get_mean,
+    label_months,
+    qualify,
+)
+from journeysim.report.html.page_charts import Bar, BarChart, Tone, lay_out_lines
+from journeysim.report.html.page_sections import add_unit
+
+_ANNUAL_NET_VALUE = "net_value_per_year"
+
+
+def build_money_part(context: ChainContext) -> ChainPart | None:
+    """Build the report section on the financial results of the what-if options.
+
+    The section shows the NPV, net result or cost, whichever is the fullest account that the run supports.
+
+    Without a financial difference between options, the section describes the baseline's income and costs.
+    """
+    return (
+        _build_payback(context)
+        or _build_net_results(context)
+        or _build_extra_costs(context)
+        or _build_baseline_account(context.card)
+    )
+
+
+def _build_payback(context: ChainContext) -> ChainPart | None:
+    """Plot each what-if option's cumulative discounted profit over time, relative to the baseline.
+
+    Each curve ends at the option's NPV.
+    """
+    card = context.card
+    today = _get_cumulative_npv(context.baseline)
+    if not today or not card.uses_npv:
+        return None
+    selection = context.select(
+        lambda option: (
+            get_mean(option, NPV) - get_mean(context.baseline, NPV) if card.has_npv(option) else math.nan
+        )
+    )
+    if selection.named is None:
+        return None
+    factor, _decimals, unit = choose_npv_scale(card)
+
+    def compute_gains(option: OptionResult) -> dict[int, float]:
+        values = _get_cumulative_npv(option)
+        return {0: 0.0} | {month: (values[month] - value) * factor for month, value in today.items()}
+
+    series = context.build_series(
+        selection,
+        compute_gains,
+        lambda option: "" if option is context.baseline else format_npv(card, option).mean,
+    )
+    title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
+    chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
+    sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
+    note = join_sentences([*_describe_terminal_value(card, selection.named), *filter(None, [selection.note])])
+    return ChainPart(
+        "money", _("The money"), sentence, (chart,), series, _plot_parts(card, selection.named), note
+    )
+
+
+def _plot_parts(card: Scorecard, option: OptionResult) -> BarChart | None:
+    """Return a bar chart of an option's NPV and its two parts, if word of mouth contributes to it."""
+    parts = split_gain(card, option, NPV)
+    if parts is None or not any(parts.heard):
+        return None
+    own, heard = format_npv_parts(*parts, card.largest_npv, card.currency)
+    rows = [
+        (_("Own visits and programmes, after costs"), parts.own.mean, own),
+        (_("Word of mouth (assumed)"), parts.heard.mean, heard),
+    ]
+    bars = tuple(
+        Bar(
+            name,
+            (("good" if amount > 0 else "bad", amount),),
+            text.mean + format_range(text, option.replications),
+        )
+        for name, amount, text in rows
+    )
+    return BarChart(
+        add_unit(_("Where the NPV of “{option}” comes from").format(option=option.name), own.unit), bars
+    )
+
+
+def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]:
+    """Return a sentence with an option's NPV including the terminal value, if that differs visibly."""
+    if NPV_WITH_TERMINAL_VALUE not in option.metrics:
+        return []
+    factor, decimals, _unit = choose_npv_scale(card)
+    means = (card.get_gain_distribution(option, metric).mean for metric in (NPV_WITH_TERMINAL_VALUE, None))
+    if len({round(mean * factor, decimals) for mean in means}) == 1:
+        return []
+    npv = format_option_npv(card, option, NPV_WITH_TERMINAL_VALUE)
+    sentence = _(
+        "With the lifetime value of the customers gained or lost by month 36, “{option}” has an NPV "
+        "of {amount}."
+    )
+    return [sentence.format(option=option.name, amount=f"{npv.mean} {npv.unit}".rstrip())]
+
+
+def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
+    return dict(sorted((int(month), metrics["worth"].mean) for month, metrics in option.by("ahead").items()))
+
+
+def _describe_payback(card: Scorecard, option: OptionResult, gains: Mapping[int, float]) -> str:
+    """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
+    npv, summary = format_option_npv(card, option), card.get_gain_distribution(option)
+    if npv.mean == "0":
+        return compose_sentence(describe_no_difference(option))
+    last_behind = max((month for month, gain in gains.items() if gain < 0), default=0)
+    if summary.mean < 0:
+        finding = _("On average, “{option}” is {amount} behind {baseline} after 3 years")
+    elif last_behind:
+        finding = _("On average, “{option}” breaks even in month {month} and is {amount} ahead after 3 years")
+    else:
+        finding = _("On average, “{option}” gains from the first month and is {amount} ahead after 3 years")
+    exception, count = (
+        (_("it ends ahead in {n} of {all} simulations"), summary.win_count)
+        if summary.mean < 0
+        else (_("it ends behind in {n} of {all} simulations"), summary.loss_count)
+    )
+    amount = f"{npv.mean[1:]} {npv.unit}".rstrip()
+    return compose_sentence(
+        finding.format(option=option.name, amount=amount, baseline=card.baseline.name, month=last_behind + 1),
+        exception.format(n=count, all=summary.sample_count) if count else "",
+    )
+
+
+def _build_net_results(context: ChainContext) -> ChainPart | None:
+    """Build the report section that compares the net income of the what-if options.
+
+    The section is for runs that have an income but no NPV.
+    """
+    card = context.card
+    metric, period = _get_net_metric(card), _get_net_period(card)
+    if not _get_income(card):
+        return None
+    gains = {
+        option.name: get_mean(option, metric) - get_mean(context.baseline, metric) for option in card.others
+    }
+    selection = context.select(lambda option: gains[option.name] if card.has_npv(option) else math.nan)
+    if (named := selection.named) is None:
+        return None
+    title = _("Net result {period}, and each option's difference").format(period=period)
+    amounts = [(option.name, gains[option.name]) for option in selection.options]
+    clause = (
+        _("After costs, “{option}” earns {amount} more {period} than {baseline}")
+        if gains[named.name] > 0
+        else _("After costs, “{option}” earns {amount} less {period} than {baseline}")
+    ).format(
+        option=named.name,
+        amount=format_money(gains[named.name], card.currency),
+        period=period,
+        baseline=context.baseline.name,
+    )
+    sentence = compose_sentence(
+        qualify(clause, is_significant=card.get_comparison(named, metric).real)
+        if round(gains[named.name])
+        else describe_no_difference(named)
+    )
+    chart = _plot_changes(card, title, get_mean(context.baseline, metric), amounts, direction=1)
+    return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
+
+
+def _build_extra_costs(context: ChainContext) -> ChainPart | None:
+    """Build the report section that compares running costs, for runs without income data."""
+    card = context.card
+    selection = context.select(card.compute_extra_cost)
+    amounts = [(option.name, card.compute_extra_cost(option)) for option in selection.options]
+    if (named := selection.named) is None or not any(cost for _name, cost in amounts):
+        return None
+    period = _("a year") if card.has_market else format_period(card.cost_period)
+    cost, total = card.compute_extra_cost(named), card.compute_total_cost(context.baseline)
+    clause = (
+        _("“{option}” costs {amount} more {period}")
+        if cost > 0
+        else _("“{option}” saves {amount} {period}")
+        if cost < 0
+        else _("“{option}” does not change the running costs")
+    ).format(option=named.name, amount=format_money(cost, card.currency), period=period)
+    finding = _("Running costs are {amount} {period}").format(
+        amount=format_money(total, card.currency), period=period
+    )
+    title = _("Running costs {period}, and each option's difference").format(period=period)
+    sentence = compose_sentence(finding if total else "", _add_one_off_cost(card, named, clause))
+    chart = _plot_changes(card, title, total, amounts, direction=-1)
+    return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
+
+
+def _add_one_off_cost(card: Scorecard, option: OptionResult, clause: str) -> str:
+    if card.compute_one_off_cost(option) <= 0:
+        return clause
+    return _("{effect}, and has a one-off cost of {amount}").format(
+        effect=clause, amount=format_entered_money(card.compute_one_off_cost(option), card.currency)
+    )
+
+
+def _build_baseline_account(card: Scorecard) -> ChainPart | None:
+    """Build the report section on the baseline scenario's income and costs.
+
+    Without an income, the section shows the staff costs by group.
+    """
+    baseline, income, period = card.baseline, _get_income(card), _get_net_period(card)
+    net = get_mean(baseline, _get_net_metric(card))
+    if income and not math.isnan(net):
+        staff = get_mean(baseline, "staff_cost_per_year" if card.has_market else "staff_cost_per_day")
+        parts = [(_("Income"), income), (_("Staff"), -staff), (_("Everything else"), net - income + staff)]
+        amounts = [*(part for part in parts if abs(part[1]) >= 1), (_("Net result"), net)]
+        finding = (
+            _("Income is {income} {period}, of which {net} remains after costs")
+            if net >= 0
+            else _("Income is {income} {period}, which is {net} less than the costs")
+        ).format(
+            income=format_money(income, card.currency), period=period, net=format_money(net, card.currency)
+        )
+        chart = _plot_amounts(card, _("Income and costs {period}").format(period=period), amounts)
+        return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
+    costs = [(name, metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()]
+    costs = sorted((part for part in costs if part[1] > 0), key=lambda part: -part[1])
+    total, visits = get_mean(baseline, "staff_cost_per_day"), get_mean(baseline, "visits_per_day")
+    if not costs or not visits > 0:
+        return None
+    finding = _("Staff cost {amount} a day, or {each} per visit").format(
+        amount=format_money(total, card.currency), each=_format_small_amount(card, total / visits)
+    )
+    chart = _plot_amounts(card, _("Daily staff cost"), costs, tone="neutral")
+    return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
+
+
+def _format_small_amount(card: Scorecard, amount: float) -> str:
+    """Format an amount of money, with two decimals if it is below 10."""
+    if amount >= 10:
+        return format_money(amount, card.currency)
+    return f"{amount:.2f} {format_currency(card.currency)}".rstrip()
+
+
+def _get_net_metric(card: Scorecard) -> str:
+    return _ANNUAL_NET_VALUE if card.has_market else DAILY_NET_VALUE
+
+
+def _get_net_period(card: Scorecard) -> str:
+    return _("a year") if card.has_market else _("a day")
+
+
+def _get_income(card: Scorecard) -> float:
+    """Return the bank's income in the baseline scenario, or 0 if there is none.
+
+    With a customer market, the income is the annual margin. Otherwise it is the daily value of case outcomes.
+    """
+    income = get_mean(card.baseline, "margin_per_year" if card.has_market else "value_per_day")
+    return income if income > 0 else 0.0
+
+
+def _plot_changes(
+    card: Scorecard, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
+) -> BarChart:
+    """Return a bar chart that compares an amount, such as costs, across the what-if options.
+
+    Each option's bar is labelled with its difference from the baseline. ``direction`` is 1 if a larger amount
+    is better, and -1 if it is worse.
+    """
+    factor, decimals, unit = choose_column_scale(max(abs(change) for _name, change in changes), card.currency)
+    text = format_signed(total * factor, decimals).removeprefix("+")
+    bars = [Bar(translate_name(card.baseline.name), (("neutral", total),), text)]
+    for name, change in changes:
+        tone: Tone = "neutral" if not change else "good" if change * direction > 0 else "bad"
+        text = format_signed(change * factor, decimals)
+        bars.append(Bar(translate_name(name), ((tone, total + change),), text))
+    return BarChart(add_unit(title, unit), tuple(bars))
+
+
+def _plot_amounts(
+    card: Scorecard, title: str, amounts: Sequence[tuple[str, float]], tone: Tone = "good"
+) -> BarChart:
+    """Return a bar chart with one bar for each named amount of money.
+
+    ``tone`` sets the colour of positive amounts.
+    """
+    factor, decimals, unit = choose_column_scale(max(abs(amount) for _name, amount in amounts), card.currency)
+    bars = tuple(
+        Bar(
+            translate_name(name),
+            ((tone if amount > 0 else "bad", amount),),
+            format_signed(amount * factor, decimals).removeprefix("+"),
+        )
+        for name, amount in amounts
+    )
+    return BarChart(add_unit(title, unit), bars)

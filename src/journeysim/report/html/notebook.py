@@ -1,0 +1,300 @@
+"""Display of maps, scenarios, runs and figures in Jupyter notebooks.
+
+The output is plain HTML. All text is escaped, no external resources are loaded, and no colours are set, so
+it works with both light and dark notebook themes.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Iterator, Sequence
+from datetime import timedelta
+from functools import singledispatch
+from html import escape, unescape
+from io import BytesIO
+from itertools import groupby
+from typing import Any
+
+from matplotlib.figure import Figure
+
+from journeysim.answer import (
+    Run,
+    VariantComparison,
+    add_full_stop,
+    build_headline_table,
+    choose_answer_heading,
+    describe_main_effects,
+    describe_sampling,
+    recommend_option,
+)
+from journeysim.answer.tables.by_name import list_table_names
+from journeysim.answer.tables.details import build_changes_tables, build_comparison_table, list_remarks
+from journeysim.answer.tables.summaries import drop_repeated_notes
+from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
+from journeysim.language import _, join_sentences, translate_name, use_language
+from journeysim.report.html.page_sections import tabulate_compared_options
+from journeysim.scenario import Scenario
+from journeysim.text_tables import DataTable
+from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
+
+_MAX_ROWS = 30
+_MAX_TEXT_LENGTH = 240
+
+_LEFT_STYLE = "text-align:left;vertical-align:top"
+_RIGHT_STYLE = "text-align:right;vertical-align:top"
+
+
+def register_notebook_formatters() -> None:
+    """Register IPython formatters for journeysim's objects, if running in a notebook.
+
+    The formatters display journey maps, scenarios, runs and figures.
+
+    Notebooks display figures automatically only after pyplot is imported, which journeysim never does.
+    """
+    # IPython is not a dependency, so use it only if it is already loaded.
+    ipython = sys.modules.get("IPython")
+    shell = ipython.get_ipython() if ipython is not None else None
+    if shell is not None:
+        formatters = shell.display_formatter.formatters
+        formatters["image/png"].for_type(Figure, _render_png)
+        for kind in (Journey, Run, Scenario, VariantComparison):
+            formatters["text/html"].for_type(kind, notebook_html)
+
+
+def _render_png(figure: Figure) -> bytes:
+    picture = BytesIO()
+    # Sharp enough to read, small enough to store in the notebook.
+    dpi = min(100, 1400 / figure.get_figwidth())
+    figure.savefig(picture, format="png", dpi=dpi, pil_kwargs={"optimize": True})
+    return picture.getvalue()
+
+
+@singledispatch
+def notebook_html(shown: Any) -> str:
+    """Return the HTML that a notebook displays for a journey map, a scenario or a simulation run.
+
+    Parameters
+    ----------
+    shown : a `Journey`, `Scenario` or `Run`.
+
+    Raises
+    ------
+    TypeError
+        If ``shown`` is of any other type.
+    """
+    raise TypeError(f"a Journey, Scenario or Run is required, found {type(shown).__name__}")
+
+
+@notebook_html.register
+def _render_run(run: Run) -> str:
+    """Render the results of a simulation run as HTML for a notebook.
+
+    The HTML shows what ``--details`` prints, and a sentence on each option that the answer omits.
+    """
+    with use_language(run.scenario.spoken()):
+        answer = "".join(_render_answer(run))
+        tables = [build_comparison_table(run), *build_changes_tables(run)]
+        names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
+        return _render_block(
+            _render_title(translate_name(run.scenario.name)),
+            _render_paragraph(" ".join(translate_name(run.scenario.description).split())),
+            answer,
+            _render_paragraph(add_full_stop(describe_sampling(run))),
+            *(map(_render_paragraph, run.stop.lines()) if run.stop is not None else ()),
+            *map(_render_data_table, drop_repeated_notes(tables, unescape(answer))),
+            *(_render_paragraph(f"note: {note}") for note in run.notes),
+            _render_paragraph(names),
+        )
+
+
+@notebook_html.register
+def _render_variant_comparison(comparison: VariantComparison) -> str:
+    """Render a comparison of model variants as HTML.
+
+    A statement of whether the best option differs precedes the table of all variants.
+    """
+    table = comparison.format_table()
+    rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
+    return _render_block(
+        _render_title(comparison.name),
+        _render_paragraph(comparison.write_answer()),
+        _render_table(table.caption, ("variant", "option", *table.head[1:]), rows, text_columns=2),
+        *map(_render_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
+    )
+
+
+def _render_answer(run: Run) -> list[str]:
+    """Render the recommendation and its table as HTML, followed by its caveats and the options' effects."""
+    advice, table = recommend_option(run, "page"), build_headline_table(run)
+    sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
+    labelled = _("{option}: {effect}")
+    return [
+        _render_paragraph(labelled.format(option=choose_answer_heading(run), effect=sentences)),
+        f"<pre>{escape(lines)}</pre>" if lines else "",
+        _render_table("", table.head, table.rows),
+        *(
+            _render_paragraph(labelled.format(option=label, effect=join_sentences(remarks)))
+            for label, remarks in list_remarks(run, advice.option)
+            if remarks
+        ),
+        *(
+            _render_paragraph(text)
+            for option, text in describe_main_effects(run).items()
+            if option not in (advice.subject, *advice.described) and text not in sentences
+        ),
+    ]
+
+
+def _render_data_table(table: DataTable) -> str:
+    """Render a table and its notes as HTML."""
+    return _render_table(table.caption, table.head, table.rows) + "".join(map(_render_paragraph, table.notes))
+
+
+@notebook_html.register
+def _render_scenario(scenario: Scenario) -> str:
+    """Render a scenario as HTML: its description, each what-if option's changes, and any warnings."""
+    options = tabulate_compared_options(scenario, [option.name for option in scenario.options])
+    rows = [[_truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
+    return _render_block(
+        _render_title(scenario.name),
+        _render_paragraph(" ".join(scenario.description.split())),
+        _render_table("Options", options.head, rows, text_columns=3),
+        _render_paragraph(scenario.size),
+        _render_warnings(scenario.warnings),
+    )
+
+
+@notebook_html.register
+def _render_journey(journey: Journey) -> str:
+    """Render a summary of a journey map as HTML.
+
+    The summary has opening hours, touchpoints, staff, segments, needs and any warnings.
+    """
+    touchpoints = [
+        (
+            name,
+            touchpoint.stage,
+            touchpoint.queue or "",
+            ", ".join(journey.groups_serving(journey.lines_of(touchpoint))),
+            _format_service_time(journey, touchpoint.service),
+        )
+        for name, touchpoint in journey.touchpoints.items()
+    ]
+    staff = [
+        (name, _format_staff_count(journey, name), ", ".join(group.serves))
+        for name, group in journey.staff.items()
+    ]
+    segments = [
+        name if segment.share is None else f"{name} {segment.share:.3g}"
+        for name, segment in journey.segments.items()
+    ]
+    return _render_block(
+        _render_title(journey.name),
+        _render_paragraph(" ".join(journey.description.split())),
+        _render_paragraph(f"Open {', '.join(_format_opening_hours(journey))}"),
+        _render_table(
+            "Touchpoints",
+            ("touchpoint", "stage", "queue", "served by", "service, min"),
+            touchpoints,
+            text_columns=4,
+        ),
+        _render_table("Staff", ("group", "on duty", "serves"), staff, text_columns=3),
+        _render_paragraph(f"Segments: {_truncate(', '.join(segments), _MAX_TEXT_LENGTH)}"),
+        _render_paragraph(f"Needs: {_truncate(', '.join(journey.needs), _MAX_TEXT_LENGTH)}"),
+        _render_warnings(journey.warnings),
+    )
+
+
+def _format_opening_hours(journey: Journey) -> Iterator[str]:
+    """Yield the weekly opening hours as text, merging consecutive days with the same hours."""
+    for hours, days in groupby(
+        range(7), lambda day: journey.hours_on(REFERENCE_MONDAY + timedelta(days=day))
+    ):
+        if hours is not None:
+            names = [WEEKDAYS[day] for day in days]
+            span = "\N{EN DASH}".join(dict.fromkeys([names[0], names[-1]]))
+            yield f"{span} {', '.join(map(format_span, hours.spans))}".replace("-", "\N{EN DASH}")
+
+
+def _format_service_time(journey: Journey, service: Distribution) -> str:
+    """Format a touchpoint's mean service time in minutes.
+
+    The text is a range if the time depends on the segment or need.
+    """
+    means = [service.mean_min(segment, need) for segment in journey.segments for need in journey.needs]
+    least, most = f"{min(means):.3g}", f"{max(means):.3g}"
+    return least if least == most else f"{least}\N{EN DASH}{most}"
+
+
+def _format_staff_count(journey: Journey, name: str) -> str:
+    """Describe how many members of a staff group are on duty during the day."""
+    group = journey.staff[name]
+    if isinstance(group.count, RosterFile):
+        return f"as in {group.count.file}"
+    if group.count is None or group.shifts is not None or is_by_day(group.count):
+        on_duty = journey.counts_on_duty(name) or (0,)
+        return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]} to {on_duty[-1]}"
+    steps = group.roster_steps()
+    if len(steps) == 1 and not isinstance(group.count, dict):
+        return str(steps[0][1])
+    hours = journey.hours_on(journey.open_dates[0])
+    assert hours is not None
+    in_order = sorted(steps, key=lambda step: hours.minute(step[0]))
+    return ", ".join(f"{count} from {format_time(minute)}" for minute, count in in_order)
+
+
+def _render_block(*parts: str) -> str:
+    """Wrap HTML fragments in a block of readable width."""
+    return f'<div style="max-width:60em">{"".join(parts)}</div>'
+
+
+def _render_title(text: str) -> str:
+    return f"<p><strong>{escape(text)}</strong></p>"
+
+
+def _render_paragraph(text: str) -> str:
+    return f"<p>{escape(text)}</p>" if text else ""
+
+
+def _render_warnings(problems: Sequence[object]) -> str:
+    items = "".join(f"<li>warning: {escape(str(problem))}</li>" for problem in problems)
+    return f"<ul>{items}</ul>" if items else ""
+
+
+def _render_table(
+    caption: str, head: Sequence[str], rows: Sequence[Sequence[str]], *, text_columns: int = 1
+) -> str:
+    """Render an HTML table with its first ``text_columns`` left-aligned, or nothing if it has no rows."""
+    if not rows:
+        return ""
+    styles = [_LEFT_STYLE if column < text_columns else _RIGHT_STYLE for column in range(len(head))]
+    headings = "".join(
+        f'<th scope="col" style="{style}">{escape(_join_lines(text))}</th>'
+        for text, style in zip(head, styles, strict=True)
+    )
+    body = "".join(f"<tr>{_render_cells(row, styles)}</tr>" for row in rows[:_MAX_ROWS])
+    title = f'<caption style="{_LEFT_STYLE};caption-side:top">{escape(caption)}</caption>' if caption else ""
+    more = _render_paragraph(f"and {len(rows) - _MAX_ROWS} more") if len(rows) > _MAX_ROWS else ""
+    return f"<table>{title}<thead><tr>{headings}</tr></thead><tbody>{body}</tbody></table>{more}"
+
+
+def _join_lines(heading: str) -> str:
+    """Return a heading on one line, without a space where it was broken between Chinese characters."""
+    return " ".join(re.sub(r"(?<=[\u3000-\uffef])\n(?=[\u3000-\uffef])", "", heading).split())
+
+
+def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
+    # Keep a number and its interval on one line. Headings can wrap.
+    cell_styles = {_LEFT_STYLE: _LEFT_STYLE, _RIGHT_STYLE: f"{_RIGHT_STYLE};white-space:nowrap"}
+    first, *others = [
+        f'style="{cell_styles[style]}">{escape(" ".join(text.split()))}'
+        for text, style in zip(row, styles, strict=True)
+    ]
+    first = first.replace('">', '">&emsp;', 1) if row[0].startswith(" ") else first
+    return f'<th scope="row" {first}</th>' + "".join(f"<td {cell}</td>" for cell in others)
+
+
+def _truncate(text: str, max_length: int) -> str:
+    """Truncate text to ``max_length`` characters, ending with an ellipsis if it was shortened."""
+    return text if len(text) <= max_length else text[: max_length - 1].rstrip() + "…"

@@ -1,0 +1,103 @@
+"""The report on a run with variants, as an HTML page or an Excel workbook, in the current language."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from itertools import islice
+from typing import Any
+
+from xlsxwriter import Workbook
+
+from journeysim.answer import VariantComparison, recommend_option
+from journeysim.journey import to_current_data
+from journeysim.language import _, get_language, join_sentences, translate_name
+from journeysim.metric_table import METRICS
+from journeysim.pages.templates import load_template
+from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs
+
+_MAX_VALUE_LENGTH = 120
+
+
+def render_variant_page(comparison: VariantComparison) -> str:
+    """Render an HTML page that compares the results of several versions of the model.
+
+    The page shows the conclusion, the table, and each variant's recommendation.
+    """
+    table = fit_table_to_page(comparison.format_table())
+    rows, variants = iter(table.rows), []
+    for name, run in comparison.runs.items():
+        _heading, *options = islice(rows, len(run.options) + 1)
+        variants.append(
+            {
+                "name": translate_name(name),
+                "rows": options,
+                "description": _describe_variant(comparison.changes.get(name, {})),
+                "answer": typeset_minus_signs(join_sentences(recommend_option(run, "page").sentences)),
+            }
+        )
+    page = load_template("report/html/variants.html.j2").render(
+        _=_,
+        language=get_language(),
+        title=translate_name(comparison.name),
+        question=" ".join(translate_name(comparison.description).split()),
+        answer=comparison.write_answer(),
+        table=table,
+        notes=comparison.write_notes(),
+        variants=variants,
+        basis=comparison.write_basis(),
+    )
+    return f"{page}\n"
+
+
+def _describe_variant(changes: Mapping[str, Any]) -> str:
+    """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
+    changes = to_current_data(dict(changes), "VariantFile")
+    values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
+    parts = [
+        f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"
+        for path, text in values.items()
+    ]
+    parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]
+    written = _("; ").join(parts) or _("The scenario without changes.")
+    return " ".join(filter(None, (translate_name(changes.get("description") or ""), written)))
+
+
+def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None:
+    """Add the comparison of model variants to an Excel workbook.
+
+    One sheet has the answers as text, and another has the comparison as a filterable table.
+    """
+    bold, wrapped = book.add_format({"bold": True, "valign": "top"}), book.add_format({"text_wrap": True})
+    sheet = book.add_worksheet(_("Answer"))
+    sheet.set_column(0, 0, 24, bold)
+    sheet.set_column(1, 1, 110, wrapped)
+    lines = [(comparison.name, comparison.description), (_("Answer"), comparison.write_answer())]
+    lines += [
+        (name, join_sentences(recommend_option(run, "page").sentences))
+        for name, run in comparison.runs.items()
+    ]
+    lines += [(_("Notes"), note) for note in comparison.write_notes()]
+    lines.append((_("Based on"), join_sentences(comparison.write_basis())))
+    for number, line in enumerate(lines):
+        sheet.write_row(number, 0, [*map(translate_name, line)])
+
+    sheet = book.add_worksheet(_("Variants"))
+    head = (
+        _("variant"), _("option"), _("metric"), _("mean"), _("difference"), _("95% interval from"),
+        _("95% interval to"), _("clear difference"), _("recommended"),
+    )  # fmt: skip
+    sheet.set_column(0, 2, 32)
+    sheet.set_column(3, len(head) - 1, 17)
+    sheet.write_row(0, 0, head, bold)
+    shares, numbers = (book.add_format({"num_format": text}) for text in ("0.0%", "#,##0.0"))
+    for number, (variant, option, metric, mean, *others, is_rising) in enumerate(
+        comparison.table.iter_rows(), start=1
+    ):
+        sheet.write_row(
+            number, 0, (*map(translate_name, (variant, option)), METRICS[metric].phrases[get_language()])
+        )
+        values = (_("rising") if is_rising else mean, *others)
+        sheet.write_row(number, 3, values, shares if metric.endswith("_fraction") else numbers)
+    sheet.autofilter(0, 0, comparison.table.height, len(head) - 1)
+    sheet.freeze_panes(1, 0)
