@@ -10,7 +10,7 @@ import pytest
 from scipy.special import ndtri
 
 from journeysim import compiled
-from journeysim.compiled import binding, declarations, market_loops
+from journeysim.compiled import binding, build, market_loops
 from journeysim.compiled.binding import KEY_DTYPE, RuleCallback, Struct, call, make_struct_dtype
 from journeysim.compiled.declarations import CDeclarations, read_declarations
 
@@ -63,10 +63,10 @@ def raises_type_error(message):
 @pytest.mark.parametrize("comment", COMMENTS)
 def test_comments_after_every_line_of_the_sources_change_no_declaration(comment, tmp_path, monkeypatch):
     original = read_declarations()
-    for path in declarations.SOURCE_DIR.glob("*.[ch]"):
+    for path in build.list_sources():
         code = re.sub(r"/\*.*?\*/", "", path.read_text(encoding="utf-8"), flags=re.DOTALL)
         (tmp_path / path.name).write_text(code.replace("\n", f" {comment}\n"), encoding="utf-8")
-    monkeypatch.setattr(declarations, "SOURCE_DIR", tmp_path)
+    monkeypatch.setattr(build, "SOURCE_DIR", tmp_path)
     commented = read_declarations.__wrapped__()
     assert commented.structs.keys() == original.structs.keys() >= {"QueueRules", "EngineInputs"}
     assert commented.functions.keys() == original.functions.keys() >= {"simulate_days"}

@@ -58,10 +58,15 @@ class CompileError(Exception):
     """Error raised if no C compiler is found or compilation fails."""
 
 
+def list_sources(pattern: str = "*.[ch]") -> list[Path]:
+    """Return the library's C files from all folders, in the order of their names."""
+    return sorted(SOURCE_DIR.rglob(pattern), key=lambda path: path.name)
+
+
 def get_library_path(target_platform: Platform = HOST_PLATFORM) -> Path:
     """Return the path of the library for the current C sources, whether or not it exists yet."""
     digest = blake2b(" ".join(FLAGS).encode(), digest_size=6)
-    for source in sorted(SOURCE_DIR.glob("*.[ch]")):
+    for source in list_sources():
         digest.update(source.read_bytes())
     return SOURCE_DIR / f"library-{digest.hexdigest()}-{target_platform.machine}.{target_platform.extension}"
 
@@ -80,7 +85,7 @@ def compile_library(
     CompileError
         if compilation fails. The message suggests a fix.
     """
-    sources = [str(source) for source in sorted(SOURCE_DIR.glob("*.c"))]
+    sources = [str(source) for source in list_sources("*.c")]
     link_flags = [] if target_platform.extension == "dll" else ["-fPIC", "-lm"]
     messages = []
     try:

@@ -10,7 +10,7 @@ import re
 from functools import cache
 from typing import NamedTuple
 
-from journeysim.compiled.build import SOURCE_DIR
+from journeysim.compiled.build import list_sources
 
 # Literals are matched too, so that comment markers inside them are ignored.
 _COMMENT_OR_LITERAL = re.compile(r"""/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'""", re.DOTALL)
@@ -97,5 +97,4 @@ def _parse_declarations(owner: str, declarations: list[str]) -> dict[str, str]:
 @cache
 def read_declarations() -> CDeclarations:
     """Return the declarations of all C sources of the library."""
-    sources = sorted(SOURCE_DIR.glob("*.[ch]"))
-    return CDeclarations("\n".join(path.read_text(encoding="utf-8") for path in sources))
+    return CDeclarations("\n".join(path.read_text(encoding="utf-8") for path in list_sources()))

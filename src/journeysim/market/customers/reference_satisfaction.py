@@ -1,4 +1,4 @@
-"""The effect of visits on satisfaction in plain Python, as a readable reference for compiled/satisfaction.c.
+"""The effect of visits on satisfaction in plain Python, as a readable reference for compiled/market/satisfaction.c.
 
 Runs use only the C code. The sources are listed in ``satisfaction``.
 """

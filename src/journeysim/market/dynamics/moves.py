@@ -1,6 +1,6 @@
 """Churn and choice of bank at the end of a month.
 
-`build_churn_choice_model` collects every input that determines who moves, and compiled/customer_moves.c
+`build_churn_choice_model` collects every input that determines who moves, and compiled/market/customer_moves.c
 turns the inputs into probabilities. The sampled moves are drawn from these probabilities and the expected
 moves are their sums, so an effect that is added here enters both. An effect applied anywhere else would be
 missing from the reported counts, which follow the expected moves (see `flows`).

@@ -1,7 +1,7 @@
 """Extension of `BranchDay` that applies the optional queue rules.
 
 The rules are numbered 13 to 19 in docs/explanation/branch-day.md. The C engine has them in
-compiled/queue_rules.h.
+compiled/branch/queue_rules.h.
 """
 
 from __future__ import annotations

@@ -6,8 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "exponential.h"
-#include "export.h"
+#include "../exponential.h"
+#include "../export.h"
 #include "churn.h"
 
 #define OURS 0

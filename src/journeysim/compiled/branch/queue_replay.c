@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdint.h>
 
-#include "export.h"
+#include "../export.h"
 
 /* Customers ordered by day and time, and shifts by day. All times are minutes after midnight. */
 typedef struct {

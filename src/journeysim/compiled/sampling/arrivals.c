@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "durations.h"
-#include "export.h"
+#include "../export.h"
 
 #define TICKS_PER_HOUR ((int64_t)60 << 20)
 #define LAYER_HEIGHT 10.0

@@ -3,8 +3,8 @@
  * A draw id is (person, tie index, attempt). Each row of `rows` lists the `ties` that one person creates. */
 #include <stdlib.h>
 
-#include "export.h"
-#include "philox.h"
+#include "../export.h"
+#include "../sampling/philox.h"
 
 #define MAX_ATTEMPTS 100 /* per tie; enough unless nearly all pairs are already tied */
 

@@ -3,8 +3,8 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "export.h"
-#include "philox.h"
+#include "../export.h"
+#include "../sampling/philox.h"
 #include "warm_cache.h"
 
 enum VisitReaction { CONTENT, GRUMBLES, COMPLAINS, GOES_PUBLIC };

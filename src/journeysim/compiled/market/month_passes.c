@@ -2,8 +2,8 @@
 #include <math.h>
 #include <stdint.h>
 
-#include "export.h"
-#include "harm_causes.h"
+#include "../export.h"
+#include "../harm_causes.h"
 #include "warm_cache.h"
 
 /* Visits whose scores are sampled; `harm` is by cause, then visit. */

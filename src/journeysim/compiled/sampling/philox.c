@@ -1,5 +1,5 @@
 /* Bulk generation of random numbers for many people from one stream. */
-#include "export.h"
+#include "../export.h"
 #include "philox.h"
 
 #ifdef HAS_AVX2

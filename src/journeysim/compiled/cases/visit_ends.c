@@ -1,7 +1,7 @@
 /* How the visits of a batch of days end their cases. Maps with cases are simulated day by day, so this single pass
  * replaces dozens of small array operations. */
 #include "case_rules.h"
-#include "export.h"
+#include "../export.h"
 
 typedef struct {
     /* the map */

@@ -3,7 +3,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "export.h"
+#include "../export.h"
 
 /* The incomplete gamma function uses the series of x^n / ((shape + 1) ... (shape + n)), or a continued fraction for
  * large x (Press et al. 2007, Numerical Recipes, 6.2). */

@@ -3,7 +3,7 @@
  * Its state lasts between calls, and Python holds it as a `handle`. The functions that move the clock return DONE,
  * NEEDS_KEYS (after which they can be called again), or NONE minus the step at which a route has become endless. */
 #include "case_customers.h"
-#include "export.h"
+#include "../export.h"
 
 static inline Cases *get_cases(int64_t handle) { return (Cases *)(intptr_t)handle; }
 

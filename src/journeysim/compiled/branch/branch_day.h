@@ -5,7 +5,7 @@
 #ifndef BRANCH_DAY_H
 #define BRANCH_DAY_H
 
-#include "durations.h"
+#include "../sampling/durations.h"
 
 typedef struct {
     int64_t queues_begin, queues_end;   /* in point_queues: one queue, or the lines to choose from */

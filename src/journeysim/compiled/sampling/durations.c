@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "export.h"
+#include "../export.h"
 
 int64_t to_ticks(double minutes) {
     double scaled = minutes * TICKS_PER_MINUTE;

@@ -4,8 +4,8 @@
  * which stories are processed does not matter. */
 #include <stdlib.h>
 
-#include "export.h"
-#include "philox.h"
+#include "../export.h"
+#include "../sampling/philox.h"
 
 /* Stories, their senders and the social network. */
 typedef struct {

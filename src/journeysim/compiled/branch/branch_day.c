@@ -6,7 +6,7 @@
 #include <math.h>
 
 #include "day_state.h"
-#include "export.h"
+#include "../export.h"
 #include "queue_rules.h"
 
 /* -- random draws --------------------------------------------------------------------------------------- */

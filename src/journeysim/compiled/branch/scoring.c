@@ -4,9 +4,9 @@
 #include <math.h>
 
 #include "branch_day.h"
-#include "harm_causes.h"
-#include "exponential.h"
-#include "export.h"
+#include "../harm_causes.h"
+#include "../exponential.h"
+#include "../export.h"
 
 /* Behavioural parameters: the models of experience/parameters.py, with their fields in the same order. */
 typedef struct {

@@ -5,7 +5,7 @@
 #ifndef CASE_RULES_H
 #define CASE_RULES_H
 
-#include "branch_day.h"
+#include "../branch/branch_day.h"
 
 /* A routing rule that begins a wait, as in `FollowUp`. */
 typedef struct {

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "harm_causes.h"
-#include "exponential.h"
-#include "export.h"
+#include "../harm_causes.h"
+#include "../exponential.h"
+#include "../export.h"
 #include "churn.h"
 
 /* Adds the influence of each recent departure to the leaver's neighbours who are with the bank that was left.

@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdint.h>
 
-#include "export.h"
+#include "../export.h"
 
 /* Evaluates the continued fraction of the incomplete beta function I(a, b) at x by Lentz's method. */
 static double beta_continued_fraction(double a, double b, double x) {

@@ -2,7 +2,7 @@
 #include <stddef.h>
 
 #include "branch_day.h"
-#include "export.h"
+#include "../export.h"
 
 /* Columns of `sums`, as in VisitSum in branch/metrics.py. The first 7 columns count the outcomes. */
 enum VisitSum {

@@ -2,8 +2,8 @@
 #include <math.h>
 #include <stdint.h>
 
-#include "exponential.h"
-#include "export.h"
+#include "../exponential.h"
+#include "../export.h"
 
 /* Averages a bank's reputation and a person's own experience of it. Experience is NAN if there is none. */
 static inline double blend_opinion(double reputation, double experience) {
