@@ -19,7 +19,7 @@ from uuid import uuid4
 DEFAULT_LIMIT_MB = 1000
 _MIN_FREE_BYTES = 10**9
 """The disk space that the cache leaves free, so that it never keeps a run from being saved."""
-_ENTRY_NAME = re.compile(r"[0-9a-f]{64}-[\d-]+\.npz(\.[0-9a-f]{32})?")
+_ENTRY_NAME = re.compile(r"[0-9a-f]{64}-[\d-]+\.npy(\.[0-9a-f]{32})?")
 """The name of an entry, or of one that is being written. No other file is ever deleted."""
 
 
@@ -48,7 +48,7 @@ class FolderCache:
         """Return an entry, which then counts as new, or None."""
         content = None
         with contextlib.suppress(OSError, RuntimeError):  # the user may have no home folder
-            path = locate_cache_folder() / f"{key}.npz"
+            path = locate_cache_folder() / f"{key}.npy"
             written = path.read_bytes()
             content = written if written.endswith(key.encode()) else None
             os.utime(path)
@@ -63,11 +63,11 @@ class FolderCache:
                 return
             _drop_oldest(folder, get_limit_bytes() - size)
             if shutil.disk_usage(folder).free >= size + _MIN_FREE_BYTES:
-                unfinished = folder / f"{key}.npz.{uuid4().hex}"
+                unfinished = folder / f"{key}.npy.{uuid4().hex}"
                 try:
                     with unfinished.open("wb") as file:
                         file.writelines([content, key.encode()])
-                    unfinished.replace(folder / f"{key}.npz")
+                    unfinished.replace(folder / f"{key}.npy")
                 finally:
                     unfinished.unlink(missing_ok=True)
 

@@ -1,18 +1,21 @@
 """Reuse gives the results of a run from scratch, and simulates only what has changed."""
 
 import gc
+import io
 import os
 import random
 import shutil
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
+import numpy as np
 import pytest
 import yaml
 from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim.market.projection import long_horizon, replication
+from journeysim.market.projection.archive import read_archive, write_archive
 from journeysim.running import caches, earlier_results, option_keys, tasks
 
 JOURNEY = {
@@ -285,7 +288,7 @@ def test_a_fault_only_costs_time(fault, simulated, tmp_path, monkeypatch):
 def test_the_oldest_entries_make_room(cache, tmp_path, monkeypatch):
     monkeypatch.setenv("JOURNEYSIM_CACHE_MB", "1")
     (tmp_path / "cache").mkdir()
-    (tmp_path / "cache" / "mine.npz").write_bytes(bytes(10**6))
+    (tmp_path / "cache" / "mine.npy").write_bytes(bytes(10**6))
     keys, content = [f"{'a' * 64}-{number}-12" for number in range(3)], bytes(400_000)
     for key in keys[:2]:
         cache.put(key, content, len(content))
@@ -294,7 +297,7 @@ def test_the_oldest_entries_make_room(cache, tmp_path, monkeypatch):
     assert cache.get(keys[0]).startswith(content)
     cache.put(keys[2], content, len(content))
     assert [cache.get(key) is not None for key in keys] == [True, False, True]
-    assert (tmp_path / "cache" / "mine.npz").exists()
+    assert (tmp_path / "cache" / "mine.npy").exists()
 
 
 def test_concurrent_writers_leave_only_whole_entries(monkeypatch):
@@ -321,3 +324,14 @@ def test_the_command_reuses_through_its_workers(tmp_path):
         "reused from earlier runs: 2 simulations of Today, and the warm-up (--no-reuse switches this off)"
     )
     assert lines == [[], [reused], []]
+
+
+def test_archive_returns_arrays_of_every_layout_and_notices_any_changed_byte():
+    grid = np.arange(12.0).reshape(3, 4)
+    arrays = [grid, grid.T, grid[:, ::2], np.array([True]), np.empty((0, 2), np.int16), np.float64(0.5)]
+    archive = write_archive(arrays, None)
+    for written, read in zip(arrays, read_archive(archive, None), strict=True):
+        np.testing.assert_array_equal(read, written, strict=True)
+    size = len(np.load(io.BytesIO(archive), allow_pickle=False))
+    for at in range(len(archive) - size, len(archive)):
+        assert read_archive(archive[:at] + bytes([archive[at] ^ 1]) + archive[at + 1 :], None) is None

@@ -3,14 +3,21 @@
 The settings from which the state was simulated, such as maps, are not written. The archive refers to their
 parts by position, and the reader supplies equal settings. A dataclass field with the metadata
 ``{"archived": False}`` is read back as its default.
+
+An archive is a NumPy file of bytes: a checksum, the length of a JSON index, the index and then the arrays.
+These are read in place, because copying them out of a zip file would take a tenth of a second question's
+time.
 """
 
 from __future__ import annotations
 
+import functools
 import io
 import json
+import math
+import struct
 import sys
-import zipfile
+import zlib
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import fields, is_dataclass
@@ -27,6 +34,8 @@ _BRANCH_CLASSES = (CaseTotals, Catchment, DrawId, PendingContacts, RandomStreams
 _CONTAINERS = {kind.__name__: kind for kind in (list, tuple, set, frozenset)}
 _MAPPINGS = {"dict": dict, "Counter": Counter}
 _SCALARS = (bool, int, float, str, type(None))
+_NUMBER = struct.Struct("<Q")
+_ALIGNMENT = 16
 
 
 class _NotDataError(Exception):
@@ -35,18 +44,43 @@ class _NotDataError(Exception):
 
 def write_archive(state: object, settings: object) -> bytes | None:
     """Return the archive of a state, or None if the state has a part that is not plain data."""
-    writer, file = _Writer(settings), io.BytesIO()
+    writer, header = _Writer(settings), io.BytesIO()
     try:
         root = writer.encode(state)
     except _NotDataError:
         return None
-    index = json.dumps([writer.nodes, root], separators=(",", ":")).encode()
-    np.savez(file, np.frombuffer(index, dtype=np.uint8), *writer.arrays)
-    return file.getvalue()
+    layouts = [(each.dtype.str, each.shape, "F" if np.isfortran(each) else "C") for each in writer.arrays]
+    index = json.dumps([writer.nodes, root, layouts], separators=(",", ":")).encode()
+    parts: list[Any] = [_NUMBER.pack(len(index))]
+    for part in (index, *(np.ravel(each, "A").view(np.uint8) for each in writer.arrays)):
+        parts += [part, bytes(-len(part) % _ALIGNMENT)]
+    checksum = functools.reduce(lambda so_far, part: zlib.crc32(part, so_far), parts, 0)
+    parts.insert(0, _NUMBER.pack(checksum))
+    layout = {"descr": "|u1", "fortran_order": False, "shape": (sum(map(len, parts)),)}
+    np.lib.format.write_array_header_1_0(header, layout)
+    return b"".join([header.getvalue(), *parts])
+
+
+def _unpack(archive: bytes) -> tuple[list[Any], Any, list[Any]]:
+    """Return an archive's nodes, its root and its arrays, which are read-only."""
+    file = io.BytesIO(archive)
+    np.lib.format.read_magic(file)
+    (size,), *_ = np.lib.format.read_array_header_1_0(file)
+    content = memoryview(archive)[file.tell() :][:size]
+    (checksum,), (length,) = _NUMBER.iter_unpack(content[: (start := 2 * _NUMBER.size)])
+    if zlib.crc32(content[_NUMBER.size :]) != checksum:
+        raise _NotDataError("checksum")
+    nodes, root, layouts = json.loads(bytes(content[start : start + length]))
+    arrays = []
+    for dtype, shape, order in layouts:
+        start += length + -length % _ALIGNMENT
+        arrays.append(np.frombuffer(content, dtype, math.prod(shape), start).reshape(shape, order=order))
+        length = arrays[-1].nbytes
+    return nodes, root, arrays
 
 
 def read_archive(archive: bytes, settings: object) -> object:
-    """Return the state in an archive, or None if it is damaged, which its checksums reveal."""
+    """Return the state in an archive, or None if it is damaged, which its checksum reveals."""
     objects = [*_iter_parts(settings)]
 
     def decode(value: Any) -> Any:
@@ -55,13 +89,7 @@ def read_archive(archive: bytes, settings: object) -> object:
         return tuple(map(decode, value[1:])) if value[0] is None else objects[value[0]]
 
     try:
-        with zipfile.ZipFile(
-            io.BytesIO(archive)
-        ) as zipped:  # a checksum is tested only on reading to the end
-            arrays = [
-                np.load(io.BytesIO(zipped.read(name)), allow_pickle=False) for name in zipped.namelist()
-            ]
-        nodes, root = json.loads(arrays[0].tobytes())
+        nodes, root, arrays = _unpack(archive)
         for kind, *parts in nodes:
             objects.append(_build(kind, [*map(decode, parts)], arrays))
         return decode(root)
@@ -104,9 +132,9 @@ class _Writer:
 
     def _take_apart(self, value: Any) -> tuple[str, list[Any]]:
         kind = type(value)
-        if isinstance(value, np.ndarray | np.generic) and not value.dtype.hasobject:
+        if isinstance(value, np.ndarray | np.generic) and value.dtype.kind not in "OV":
             self.arrays.append(value)
-            return "array", [len(self.arrays), isinstance(value, np.generic)]
+            return "array", [len(self.arrays) - 1, isinstance(value, np.generic)]
         if kind in _MAPPINGS.values():
             return kind.__name__, [*value, *value.values()]
         if kind is range:
