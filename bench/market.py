@@ -91,7 +91,7 @@ def build_market(people: int) -> MarketOption:
     customers = round(people * OUR_SHARE)
     count = max(round(customers / MAP_CUSTOMERS), 1)
     scale = customers / count / MAP_CUSTOMERS
-    journey = load_journey(MAP).patched({"arrivals.scale": scale})
+    journey = load_journey(MAP).patched({"arrivals.volume_factor": scale})
     sizes = [customers // count + (k < customers % count) for k in range(count)]
     names = [""] if count == 1 else [f"Branch {k + 1}" for k in range(count)]
     segments = journey.segments

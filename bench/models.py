@@ -88,7 +88,9 @@ def load_model(name: str) -> BenchmarkModel:
             name: segment.patience.mean_min() if segment.patience else None
             for name, segment in journey.segments.items()
         },
-        service_mean_min={name: station.service.mean_min() for name, station in journey.touchpoints.items()},
+        service_mean_min={
+            name: station.service_time.mean_min() for name, station in journey.touchpoints.items()
+        },
         servers={
             name: group_by_queue[station.queue or ""].roster_steps()[0][1]
             for name, station in journey.touchpoints.items()

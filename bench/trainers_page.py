@@ -23,7 +23,7 @@ from journeysim.teach.playback import pack_days, simulate_playback_day
 
 FRAME_TARGET_MS = 8
 CITY = Path(__file__).parents[1] / "journeys" / "city-branch.yaml"
-BUSY_DAY_CHANGES = {"arrivals.scale": 2.15, "staff.tellers.count": 8, "staff.advisers.count": 4}
+BUSY_DAY_CHANGES = {"arrivals.volume_factor": 2.15, "staff.tellers.count": 8, "staff.advisers.count": 4}
 """Changes to the city branch that bring about 660 customers a day."""
 BROWSER = Path("/usr/bin/chromium")
 OPENS_MIN, CLOSES_MIN, PLAYBACK_S = 540, 1020, 40

@@ -14,7 +14,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 ENVIRONMENT = ROOT / "build/lowest"
-SMALL_MARKET = "--set market.customers=600 --set market.months=2 --set market.burn_in_months=2"
+SMALL_MARKET = "--set market.customers=600 --set market.months=2 --set market.warm_up_months=2"
 TICKETS_FILE = ROOT / "journeys/data/branch-tickets.csv"
 TICKETS = shlex.quote(str(TICKETS_FILE))
 CUSTOMERS = "month,customers at start,accounts closed\n2026-01,9000,90\n2026-02,8990,101\n"
@@ -22,7 +22,7 @@ COUNTS = "time,Mon,Tue,Wed,Thu,Fri\n09:00,5,4,4,5,6\n09:30,9,8,8,8,9\n"
 MARKET = """
 scenario: Small market
 journey: branch/branch.yaml
-market: {customers: 600, months: 2, burn_in_months: 2}
+market: {customers: 600, months: 2, warm_up_months: 2}
 """
 GRAPH = "graph [ node [ id 0 ] node [ id 1 ] edge [ source 0 target 1 ] ]"
 

@@ -49,7 +49,7 @@ def main() -> None:
         return
     (ROOT / "build").mkdir(exist_ok=True)
     # One month is enough to show when customers wait.
-    month = ("market.months=1", "market.burn_in_months=1")
+    month = ("market.months=1", "market.warm_up_months=1")
     result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=month), replications=20)
     figure = wait_by_time(result.steps, "counter", title="Wait for the counter, by time of day")
     save_figure(figure, PICTURES / "lunch-hour.svg")

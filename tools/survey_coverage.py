@@ -83,16 +83,16 @@ def add_survey(options: Options, figures: Mapping[str, Any]) -> Options:
 
 
 def draw_untied_values(options: Options, random: Random) -> Result:
-    ranges = options[0].behaviour.worlds[PERSUASION] | {"choosing.reputation": (3, 12)}
+    ranges = options[0].behaviour.parameter_sampling[PERSUASION] | {"choosing.reputation": (3, 12)}
     share, audience = random.uniform(0.25, 0.75), 2 ** random.uniform(-1, 1)
     return {
         path: _interpolate(*ends, random.random()) for path, ends in ranges.items() if "market." not in path
     } | {
         "choosing.by_reputation": share,
-        "choosing.by_strength": 0.6 * (1 - share),
+        "choosing.by_size": 0.6 * (1 - share),
         "choosing.by_convenience": 0.4 * (1 - share),
-        "telling.told_good": 4.5 * audience,
-        "telling.told_bad": 9 * audience,
+        "word_of_mouth.told_good": 4.5 * audience,
+        "word_of_mouth.told_bad": 9 * audience,
     }
 
 

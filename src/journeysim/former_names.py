@@ -10,8 +10,8 @@ from __future__ import annotations
 import importlib
 import sys
 import warnings
-from collections.abc import Callable
-from importlib.machinery import ModuleSpec
+from collections.abc import Callable, Sequence
+from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 
 FORMER_NAMES: dict[str, dict[str, str]] = {
@@ -470,14 +470,17 @@ def forward_former_names(module: str) -> Callable[[str], object]:
 
 
 class FormerModuleFinder:
-    """An import hook for former module names, which Python tries after its standard finders."""
+    """An import hook for the former names of modules."""
 
-    def find_spec(self, fullname: str, *_: object) -> ModuleSpec | None:
+    def find_spec(self, fullname: str, path: Sequence[str] | None, *_: object) -> ModuleSpec | None:
         """Return an import spec if ``fullname`` is the old name of a module, and otherwise None."""
         if not fullname.startswith(_PREFIX):
             return None
         is_former = fullname.removeprefix(_PREFIX) in FORMER_NAMES or _find_moved_module(fullname)
-        return ModuleSpec(fullname, self) if is_former else None  # type: ignore[arg-type]
+        # After `git pull`, a former package's folder can remain for its bytecode. It has no origin.
+        if not is_former or getattr(PathFinder.find_spec(fullname, path), "origin", None):
+            return None
+        return ModuleSpec(fullname, self)  # type: ignore[arg-type]
 
     def create_module(self, _: ModuleSpec) -> None:
         """Return None, so that the import system creates the module in the usual way."""

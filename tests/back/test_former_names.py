@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from journeysim.former_names import FORMER_NAMES
+from journeysim.former_names import FORMER_NAMES, FormerModuleFinder
 
 _LINES = Path(__file__).with_name("exports-0.4.1.txt").read_text(encoding="utf-8").replace("\n    ", " ")
 RELEASED_EXPORTS = {package: names.split() for package, names in re.findall(r"(\w+): (.*)", _LINES)}
@@ -76,3 +76,10 @@ def test_unknown_names_and_modules_still_fail():
         from journeysim.branch import fly  # noqa: F401
     with pytest.raises(ModuleNotFoundError):
         importlib.import_module("journeysim.branch.luck")
+
+
+def test_leftover_folder_does_not_hide_a_former_package(tmp_path):
+    (tmp_path / "demo" / "__pycache__").mkdir(parents=True)
+    assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]).loader is not None
+    (tmp_path / "demo" / "__init__.py").touch()
+    assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]) is None

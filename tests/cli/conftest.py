@@ -29,8 +29,8 @@ touchpoints:
   counter:
     stage: Transact
     queue: line
-    service: {gamma: {mean: 4 min, cv: 0.7}}
-    fails: 0.1
+    service_time: {gamma: {mean: 4 min, cv: 0.7}}
+    failure_rate: 0.1
     if_failed: counter
 """
 

@@ -42,7 +42,7 @@ def test_file_takes_precedence_over_preset_of_same_name(cli, printed):
 def test_json_lists_parameters_and_option_changes(cli):
     cli.write(
         "s.yaml",
-        HEAD + "behaviour: {set: {telling.told_bad: 12}}\n"
+        HEAD + "behaviour: {set: {word_of_mouth.told_bad: 12}}\n"
         "options: {Today: {}, '[red]快': {set: {behaviour.complaints.recovery: fast}}}\n",
     )
     done = cli("assumptions", "s.yaml", "--json")
@@ -62,11 +62,14 @@ def test_json_lists_parameters_and_option_changes(cli):
 
 def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     market = HEAD.replace("days: 1\n", "") + "market: {customers: 500, months: 1}\n"
-    cli.write("s.yaml", market + "set: {behaviour.leaving.per_year: 0.05, assumed: [arrivals]}\n")
+    cli.write("s.yaml", market + "set: {behaviour.churn.annual_rate: 0.05, assumed: [arrivals]}\n")
     numbers = {number["path"]: number for number in json.loads(printed("s.yaml", "--json"))["worlds"]}
     entered = [path for path, number in numbers.items() if number["entered"]]
     assert entered == ["leaving.per_year", "map.margin_per_year", "map.service"]
-    assert (numbers["money.acquisition"]["low"], numbers["money.acquisition"]["high"]) == (2, 20)
+    assert (
+        numbers["money.acquisition"]["low"],
+        numbers["money.acquisition"]["high"],
+    ) == (2, 20)
     assert numbers["money.acquisition"]["source"].startswith("TARP, according to secondary sources: 2 to 20")
     text = printed("s.yaml")
     assert re.search(r"^churn\.annual_rate +your own value +CMA 2014", text, re.MULTILINE)
@@ -118,16 +121,18 @@ def test_run_rejects_a_behaviour_file(cli):
 
 def test_saved_run_stores_the_complete_behaviour(cli, printed):
     cli.write("s.yaml", HEAD + "behaviour: evidence\n")
-    done = cli("run", "s.yaml", "--set", "behaviour.telling.told_bad=12", "--jobs", "1")
+    done = cli("run", "s.yaml", "--set", "behaviour.word_of_mouth.told_bad=12", "--jobs", "1")
     assert done.returncode == 0, done.stderr
     (folder,) = (cli.folder / "runs").iterdir()
     kept = json.loads(printed(str(folder / "scenario.yaml"), "--json"))
     by_path = {constant["path"]: constant for constant in kept["constants"]}
     assert by_path["telling.told_bad"]["value"] == 12
     assert by_path["leaving.contagion"]["source"].endswith("(Nitzan & Libai 2011)")
-    wrong = cli("run", "s.yaml", "--set", "behaviour.telling.told_bat=12")
+    wrong = cli("run", "s.yaml", "--set", "behaviour.word_of_mouth.told_bat=12")
     assert wrong.returncode == 2
-    assert "behaviour.telling.told_bat: unknown path, found told_bat\nhint: did you mean" in wrong.stderr
+    assert (
+        "behaviour.word_of_mouth.told_bat: unknown path, found told_bat\nhint: did you mean" in wrong.stderr
+    )
 
 
 def test_output_is_chinese_for_a_chinese_map(printed):

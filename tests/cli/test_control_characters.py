@@ -18,7 +18,7 @@ needs: {cash: {share: 1, start: counter}}
 arrivals: {per_hour: 6}
 staff: {tellers: {count: 1, serves: [line]}}
 queues: {line: {}}
-touchpoints: {counter: {stage: Serve, queue: line, service: {constant: 3 min}}}
+touchpoints: {counter: {stage: Serve, queue: line, service_time: {constant: 3 min}}}
 """
 SCENARIO = r"""
 scenario: "s\e]0;title\a"
@@ -26,7 +26,7 @@ description: "\e[31mred\x9b2J\rover\b"
 journey: branch.yaml
 days: 1
 replications: 2
-options: {Today: {}, Fewer: {set: {arrivals.scale: 0.5}}}
+options: {Today: {}, Fewer: {set: {arrivals.volume_factor: 0.5}}}
 """
 CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 

@@ -37,7 +37,7 @@ def test_all_market_errors_are_reported_together(cli, command):
 
 
 def test_baseline_without_arrivals_is_rejected(cli):
-    shut = "scenario: Shut\njourney: map.yaml\nmarket: {customers: 200}\nset: {arrivals.scale: 0}\n"
+    shut = "scenario: Shut\njourney: map.yaml\nmarket: {customers: 200}\nset: {arrivals.volume_factor: 0}\n"
     cli.write("shut.yaml", shut)
     done = cli("run", "shut.yaml")
     assert done.returncode == 2

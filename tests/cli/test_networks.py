@@ -12,8 +12,8 @@ LINE = (
 SCENARIO = """
 scenario: Own network
 journey: map.yaml
-set: {arrivals.scale: 0.001}
-market: {months: 1, burn_in_months: 1, network: {file: ties.csv}}
+set: {arrivals.volume_factor: 0.001}
+market: {months: 1, warm_up_months: 1, network: {file: ties.csv}}
 """
 
 

@@ -18,7 +18,7 @@ needs:
 arrivals: {per_hour: 40}
 staff:
   greeters: {count: 5, serves: [door]}
-  tellers: {count: 3, serves: [line], attentive: 0.1}
+  tellers: {count: 3, serves: [line], attentive_share: 0.1}
 queues:
   door: {}
   line: {}
@@ -27,16 +27,16 @@ touchpoints:
     stage: Arrive
     queue: door
     kano: attractive
-    service: {constant: 30 s}
+    service_time: {constant: 30 s}
     next: [{to: counter}]
   counter:
     stage: Transact
     queue: line
-    service: {gamma: {mean: 4 min, cv: 0.7}}
+    service_time: {gamma: {mean: 4 min, cv: 0.7}}
     next: [{to: form}]
   form:
     stage: Leave
-    service: {constant: 1 min}
+    service_time: {constant: 1 min}
 """
 
 

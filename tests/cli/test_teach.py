@@ -58,7 +58,7 @@ def test_scenario_gives_one_lesson_per_option(tmp_path: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 def test_scenario_with_a_market_shows_the_year_that_run_gives(tmp_path: Path) -> None:
-    rest = """market: {customers: 300, months: 2, burn_in_months: 1}
+    rest = """market: {customers: 300, months: 2, warm_up_months: 1}
 seed: 5
 replications: 20
 options:
@@ -83,12 +83,12 @@ def test_setting_on_a_map_becomes_a_lesson_with_a_year(tmp_path: Path, monkeypat
     use_fake_year(monkeypatch)
     (tmp_path / "map.yaml").write_text(SMALL_MAP, encoding="utf-8")
     done = journeysim(
-        "demo", "map.yaml", "--set", "arrivals.scale=1.2", "--file", "demo.html", folder=tmp_path
+        "demo", "map.yaml", "--set", "arrivals.volume_factor=1.2", "--file", "demo.html", folder=tmp_path
     )
     assert done.returncode == 0, done.stderr
     assert "The year assumes 2,100 customers, estimated from the visits." in done.stderr
     (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
-    assert [side["name"] for side in lesson["sides"]] == ["Today", "arrivals.scale=1.2"]
+    assert [side["name"] for side in lesson["sides"]] == ["Today", "arrivals.volume_factor=1.2"]
     assert lesson["year"]["before"] == 2100
 
 

@@ -46,7 +46,9 @@ STAFF_LOSS = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
 
 def branch(name: str, *costs: CauseImpact, came=DAILY_ARRIVALS) -> BranchMonth:
     told = Diagnosis(ServiceLevelGap(arrivals_per_day=200), costs, 71.0) if came is DAILY_ARRIVALS else None
-    return BranchMonth(name, None, came, FIGURES, replace(FIGURES, customers=4100), told, trust="what-ifs")
+    return BranchMonth(
+        name, None, came, FIGURES, replace(FIGURES, customers=4100), told, validation_status="what-ifs"
+    )
 
 
 def lines(folder, *branches: BranchMonth, **settings) -> str:
@@ -72,9 +74,9 @@ def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
 @pytest.mark.parametrize(
     "doubt",
     [
-        {"trust": "today"},
-        {"trust": "too-few-days"},
-        {"trust": None},
+        {"validation_status": "today"},
+        {"validation_status": "too-few-days"},
+        {"validation_status": None},
         {"limitations": ("shared-servers",)},
         {"verdict": SimpleNamespace(fits=lambda **_: False, sentence="The map is not reliable.")},
     ],

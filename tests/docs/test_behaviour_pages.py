@@ -31,7 +31,7 @@ def test_reference_lists_every_parameter_once() -> None:
 def test_reference_shows_every_sampled_range() -> None:
     lines = render_behaviour_reference().splitlines()
     for name in PRESETS:
-        for group in load_preset(name).behaviour.worlds.values():
+        for group in load_preset(name).behaviour.parameter_sampling.values():
             for path, ends in group.items():
                 (line,) = (
                     line
@@ -51,17 +51,17 @@ def test_calculations_on_the_page_match_the_presets() -> None:
         left = load_preset(name).behaviour.complaints.harm_left
         assert [left.none, left.unresolved, left.slow, left.fast] == pytest.approx(ratios, abs=0.006)
     assert all(str(percent) in PAGE for percent in large + small)
-    telling = evidence.telling
-    assert 6 * telling.told_good / telling.told_bad == pytest.approx(3)
+    word_of_mouth = evidence.word_of_mouth
+    assert 6 * word_of_mouth.told_good / word_of_mouth.told_bad == pytest.approx(3)
     # P(told > 20) of a negative binomial of this mean and dispersion; the page and the preset say 13%.
-    k, mean = telling.dispersion, telling.told_bad
+    k, mean = word_of_mouth.dispersion, word_of_mouth.told_bad
     p = k / (k + mean)
     up_to_twenty = sum(
         math.exp(math.lgamma(n + k) - math.lgamma(k) - math.lgamma(n + 1)) * p**k * (1 - p) ** n
         for n in range(21)
     )
     assert 1 - up_to_twenty == pytest.approx(0.13, abs=0.002)
-    assert evidence.leaving.died == pytest.approx(0.01)
+    assert evidence.churn.died == pytest.approx(0.01)
 
 
 def test_behaviour_forms_in_the_reference_are_accepted(tmp_path: Path) -> None:
@@ -71,7 +71,7 @@ def test_behaviour_forms_in_the_reference_are_accepted(tmp_path: Path) -> None:
     told = []
     for line in forms:
         found = parse_scenario(f"scenario: S\njourney: map.yaml\n{line}\n", "s.yaml", tmp_path)
-        told.append(found.options[0].behaviour.telling.told_bad)
+        told.append(found.options[0].behaviour.word_of_mouth.told_bad)
     assert told == [9, 9, 12]
 
 

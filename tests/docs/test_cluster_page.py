@@ -25,7 +25,7 @@ scenario: Small market
 journey: {journey}
 seed: 3
 replications: 2
-market: {{customers: 120, months: 1, burn_in_months: 1}}
+market: {{customers: 120, months: 1, warm_up_months: 1}}
 options: {{Today: {{}}, One more teller: {{set: {{staff.tellers.count: 3}}}}}}
 """
 

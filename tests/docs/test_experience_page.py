@@ -23,8 +23,8 @@ def test_worked_example_matches_the_computed_score() -> None:
     sure = rules(**PLAIN, **{f"encounters__{kind}": bounds for kind, bounds in quality.items()})
     visit = [[Step("door", 0.5), Step("counter", 8.0)]]
     changes = {
-        "staff.greeters.attentive": 1,
-        "staff.tellers.attentive": 0,
+        "staff.greeters.attentive_share": 1,
+        "staff.tellers.attentive_share": 0,
         "touchpoints.counter.moment_of_truth": True,
     }
     scores = build_visits(visit, sure, changes).scores(10.0)

@@ -120,16 +120,16 @@ def test_quoted_error_messages_match_the_program() -> None:
 
 
 def test_endless_loop_between_two_queues_is_rejected() -> None:
-    ways = [("if_reneged", "patience: {constant: 5 min}"), ("if_rejected", "capacity: 3")]
+    ways = [("if_abandoned", "patience: {constant: 5 min}"), ("if_rejected", "capacity: 3")]
     for key, setting in ways:
         text = FULL_MAP.replace("line: {}", f"line: {{{setting}}}")
-        second = f"{{stage: Transact, queue: line, service: {{constant: 1 min}}, {key}: counter}}"
+        second = f"{{stage: Transact, queue: line, service_time: {{constant: 1 min}}, {key}: counter}}"
         text += f"    {key}: second\n  second: {second}\n"
         with pytest.raises(InputError, match="customers on this route never leave"):
             parse_journey(text, "page")
 
 
-@pytest.mark.parametrize("path", ["staff.tellers.count", "touchpoints.counter.fails"])
+@pytest.mark.parametrize("path", ["staff.tellers.count", "touchpoints.counter.failure_rate"])
 def test_documented_paths_can_be_set(path: str) -> None:
     value = 1 if path.endswith("count") else 0.5
     assert parse_journey(FULL_MAP, "page").patched({path: value}).document.data

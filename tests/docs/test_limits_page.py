@@ -183,8 +183,14 @@ def test_bound_stated_in_a_message_is_accepted(extreme):
         ("days: 10000000", "days: a number of 10000 or less is required"),
         ("set: {arrivals.steadiness: 10000000}", "steadiness: a number of 100 or less is required"),
         ("set: {arrivals.per_hour: 1e13}", "per_hour: this number is too large"),
-        ("set: {touchpoints.counter.service: {gamma: {mean: 3 min, cv: 0}}}", "a number of 0.001 or more"),
-        ("set: {touchpoints.counter.service: {uniform: {mean: 3 min, cv: 11}}}", "cv can be at most 0.577"),
+        (
+            "set: {touchpoints.counter.service_time: {gamma: {mean: 3 min, cv: 0}}}",
+            "a number of 0.001 or more",
+        ),
+        (
+            "set: {touchpoints.counter.service_time: {uniform: {mean: 3 min, cv: 11}}}",
+            "cv can be at most 0.577",
+        ),
         ("market: {months: 10000000}", "months: a number of 600 or less is required"),
     ],
 )

@@ -20,11 +20,11 @@ QUOTED = [
      ("grumble", "complain", "media")),
     (r"(\d+%) by reputation, (\d+%) by size and (\d+%) by convenience", "choosing",
      ("by_reputation", "by_size", "by_convenience")),
-    (r"\*probability\* is (\S+) and \*intensity\* is (\d+)", "telling", ("probability", "intensity")),
-    (r"mean of (\d+) for a bad visit and (\S+) for a good one", "telling", ("told_bad", "told_good")),
-    (r"exp\(-(\S+) \(R - (\S+)\)\)", "leaving", ("heard", "usual_heard")),
-    (r"exp\(-(\S+) \(A - (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
-    (r"exp\((\S+) \\cdot \\max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
+    (r"\*probability\* is (\S+) and \*intensity\* is (\d+)", "word_of_mouth", ("probability", "intensity")),
+    (r"mean of (\d+) for a bad visit and (\S+) for a good one", "word_of_mouth", ("told_bad", "told_good")),
+    (r"exp\(-(\S+) \(R - (\S+)\)\)", "churn", ("reputation", "usual_heard")),
+    (r"exp\(-(\S+) \(A - (\S+)\)\)", "churn", ("satisfaction_effect", "usual_satisfied")),
+    (r"exp\((\S+) \\cdot \\max\(0, 1 \+ (\d+) A\)", "churn", ("pull", "pull_if_satisfied")),
     (r"utility is (\d+) times the reputation", "choosing", ("reputation",)),
 ]  # fmt: skip
 
@@ -43,4 +43,4 @@ def test_quoted_parameters_match_the_default_preset(
 def test_churn_reasons_table_matches_the_default_preset() -> None:
     rows = re.findall(r"^\| ([\w ]+) \| ([\d.]+)(?: w.*)? \|$", PAGE, re.MULTILINE)
     keys = ("died", "moved", "other_relationships", "rival", "product", "indifferent_staff", "waiting")
-    assert [float(row[1]) for row in rows] == [getattr(BEHAVIOUR.leaving, key) for key in keys]
+    assert [float(row[1]) for row in rows] == [getattr(BEHAVIOUR.churn, key) for key in keys]

@@ -13,7 +13,11 @@ from tools.reference import render_metric_reference
 def test_every_monthly_metric_is_documented_with_its_scopes():
     page = render_metric_reference().split("## Monthly metrics")[1]
     rows = re.findall(r"^- (`.+?`) \((.+?)\): ", page, re.MULTILINE)
-    programmes = {"Calls": {"win_back": 0.2}, "Friends": {"referral": 0.05}, "Answers": {"stars": 1}}
+    programmes = {
+        "Calls": {"win_back": 0.2},
+        "Friends": {"referral_conversion_rate": 0.05},
+        "Answers": {"stars": 1},
+    }
     run = simulate(town(heard=0.1, word_of_mouth={"reviews": {"posted": 0.1}}, programmes=programmes))
     documented = {
         (metric.strip("`"), scope)

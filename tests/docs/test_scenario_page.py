@@ -32,7 +32,7 @@ def test_every_metric_is_documented() -> None:
 def test_option_example() -> None:
     options = block("One more teller").options
     assert [option.name for option in options] == ["Today", "Five tellers", "2 machines", "4 machines"]
-    assert {option.journey.arrivals.scale for option in options} == {1.1}
+    assert {option.journey.arrivals.volume_factor for option in options} == {1.1}
 
 
 def test_market_example() -> None:

@@ -78,7 +78,7 @@ def test_booked_customers_mostly_arrive_early_with_few_no_shows(today: pl.DataFr
 
 
 def test_the_teller_is_held_while_the_supervisor_approves(branch: Journey) -> None:
-    slow = {"touchpoints.approval.service": {"constant": "15 min"}}
+    slow = {"touchpoints.approval.service_time": {"constant": "15 min"}}
     longer = run(branch.patched(slow), replications=2, jobs=1, steps=False).options[0]
     usual = run(branch, replications=2, jobs=1, steps=False).options[0]
     assert (

@@ -75,7 +75,7 @@ def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> Non
 def test_more_staff_changes_neither_contacts_nor_days() -> None:
     journey = load_journey(ROOT / "journeys/six-calls.yaml")
     options = {"Today": {}, "Third file checker": {"staff.file_checkers.count": 3}}
-    scenario = what_if(journey, options, first_day="2027-01-04", days=120)
+    scenario = what_if(journey, options, start_date="2027-01-04", days=120)
     _, checker = run(scenario, replications=1, jobs=1, steps=False).options
     for name in ("contacts_per_case", "days_to_resolution_mean"):
         assert checker.versus_baseline[name].difference.difference == 0
@@ -116,7 +116,7 @@ def test_case_without_problems_takes_four_contacts() -> None:
             "touchpoints.file_check.next.incomplete.probability": 0,
             "touchpoints.file_check.next.incomplete_self_employed.probability": 0,
             "touchpoints.complete_call.next.no_valuation.probability": 0,
-            "touchpoints.valuation_call.fails": 0,
+            "touchpoints.valuation_call.failure_rate": 0,
             "segments.employed.patience": {"constant": "10 h"},
             "segments.self_employed.patience": {"constant": "10 h"},
         }

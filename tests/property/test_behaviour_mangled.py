@@ -35,12 +35,12 @@ def assert_well_formed_error(error: InputError) -> None:
 def assert_valid_behaviour(behaviour: Any) -> None:
     """Assert the invariants of every accepted behaviour."""
     assert abs(behaviour.visits.peak + behaviour.visits.end + behaviour.visits.mean - 1) < 1e-5
-    assert behaviour.telling.bad_below <= behaviour.telling.good_above
+    assert behaviour.word_of_mouth.bad_below <= behaviour.word_of_mouth.good_above
     assert behaviour.encounters.attentive.low <= behaviour.encounters.attentive.high
     tiers = [getattr(behaviour.ladder, rung) for rung in ("enthusiast", "active", "stable", "indifferent")]
     assert tiers == sorted(tiers, reverse=True)
     assert max(behaviour.hearing.strong, behaviour.hearing.weak) < 1
-    assert behaviour.leaving.per_year == "unknown" or behaviour.leaving.per_year < 1
+    assert behaviour.churn.annual_rate == "unknown" or behaviour.churn.annual_rate < 1
 
 
 @st.composite

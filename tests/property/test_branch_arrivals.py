@@ -22,7 +22,7 @@ HALF_HOURS = changed(
         "hours": {"open": "08:30", "close": "12:30"},
         "arrivals": {
             "per_hour": {"08:30": 33, "09:15": 80.5, "10:00": 20, "10:45": 0, "11:00": 9},
-            "scale": 1.0,
+            "volume_factor": 1.0,
         },
         "staff.tellers.count": 2,
     },
@@ -30,7 +30,7 @@ HALF_HOURS = changed(
 PROFILES = {
     "half hours": (HALF_HOURS, {510: 33, 555: 80.5, 600: 20, 645: 0, 660: 9, 750: 0}),
     "scaled": (
-        changed(HALF_HOURS, {"arrivals.scale": 1.7, "arrivals.day_of_week": {"mon": 0.5}}),
+        changed(HALF_HOURS, {"arrivals.volume_factor": 1.7, "arrivals.day_of_week": {"mon": 0.5}}),
         {510: 28.05, 555: 68.425, 600: 17, 645: 0, 660: 7.65, 750: 0},
     ),
     "constant": (changed(BUSY, {"arrivals.per_hour": 40}), {540: 40, 720: 0}),

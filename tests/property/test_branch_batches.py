@@ -15,8 +15,8 @@ from journeysim.branch.engines import native
 RETURNS = changed(
     BUSY,
     {
-        "touchpoints.counter.fails": 0.45,
-        "touchpoints.counter.service": {"exponential": {"mean": "1 min"}},
+        "touchpoints.counter.failure_rate": 0.45,
+        "touchpoints.counter.service_time": {"exponential": {"mean": "1 min"}},
         "arrivals.day_of_week": {"tue": 0.5, "thu": 0, "sun": 1.5},
     },
 )

@@ -15,7 +15,7 @@ from tests.support.branch.random_maps import branch_maps
 from journeysim.branch import SimulatedDays, StepDraws, list_open_days, simulate_replication
 
 DAYS = 6
-NEW_PLACE = {"stage": "New", "service": {"exponential": {"mean": "3 min"}}}
+NEW_PLACE = {"stage": "New", "service_time": {"exponential": {"mean": "3 min"}}}
 NEW_STAFF = {"count": 1, "serves": ["new_line"]}
 
 
@@ -46,7 +46,10 @@ def with_unreached_touchpoint(data: dict[str, Any], *, in_front: bool) -> dict[s
     """Add a touchpoint with its own queue and staff, reached from every touchpoint with probability 0."""
     add = first_in if in_front else last_in
     data = add(
-        data, "touchpoints", "new", {**NEW_PLACE, "queue": "new_line", "fails": 0.2, "if_failed": "new"}
+        data,
+        "touchpoints",
+        "new",
+        {**NEW_PLACE, "queue": "new_line", "failure_rate": 0.2, "if_failed": "new"},
     )
     data = add(data, "queues", "new_line", {"discipline": "priority", "capacity": 1})
     data = add(data, "staff", "newcomers", NEW_STAFF)
@@ -94,14 +97,14 @@ def test_unused_elements_change_nothing(data: dict[str, Any], in_front: bool) ->
 def test_new_stream_does_not_affect_other_streams() -> None:
     """Adding draws for patience, failure, balking or routing leaves service times unchanged."""
     plain = changed(
-        BUSY, {"segments.regular": {"share": 0.8, "priority": 2}, "touchpoints.machine.fails": 0.0}
+        BUSY, {"segments.regular": {"share": 0.8, "priority": 2}, "touchpoints.machine.failure_rate": 0.0}
     )
     plain = changed(plain, {"queues.machine_line": {}, "touchpoints.form.next": [{"to": "leave"}]})
     more = changed(plain, {"segments.regular.patience": {"exponential": {"mean": "9 min"}}})
     more = changed(
         more,
         {
-            "touchpoints.machine.fails": 0.3,
+            "touchpoints.machine.failure_rate": 0.3,
             "queues.machine_line": {"balk": {"at_length": 1, "probability": 0.5}},
         },
     )
@@ -127,7 +130,7 @@ CHANGES = {
     "serves": {"staff.tellers.serves": ["advice_line", "counter_line"]},
     "at close": {"hours.at_close": "leave"},
     "discipline": {"queues.counter_line.discipline": "fifo"},
-    "another service": {"touchpoints.machine.service": {"constant": "4 min"}},
+    "another service": {"touchpoints.machine.service_time": {"constant": "4 min"}},
     "another patience": {"segments.vip.patience": {"constant": "4 min"}},
     "priorities": {"segments.vip.priority": 9},
 }
@@ -210,7 +213,7 @@ def test_changing_distribution_family_preserves_service_time_ranks() -> None:
     """Customers with long service times at the machine still have long times under the new distribution."""
     before = sample_first_draws(BUSY)[1].service
     after = sample_first_draws(
-        changed(BUSY, {"touchpoints.machine.service": {"weibull": {"mean": "3 min", "shape": 1.2}}})
+        changed(BUSY, {"touchpoints.machine.service_time": {"weibull": {"mean": "3 min", "shape": 1.2}}})
     )[1].service
     cash = simulate_single_batch(make_journey(BUSY), DAYS).arrivals.need == 0
     by = np.argsort(before[cash])
@@ -219,7 +222,7 @@ def test_changing_distribution_family_preserves_service_time_ranks() -> None:
 
 
 HIGHER_DEMAND = {
-    "scale": {"arrivals.scale": 1.3},
+    "scale": {"arrivals.volume_factor": 1.3},
     "a higher rate": {"arrivals.per_hour": {"09:00": 50, "10:30": 111.5}},
     "a rate that starts earlier": {"arrivals.per_hour": {"09:00": 50, "10:10": 80}},
     "a busier weekday": {"arrivals.day_of_week": {"mon": 2.05, "tue": 1.01}},
@@ -258,8 +261,8 @@ def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
 @settings(max_examples=40)
 @given(branch_maps(), st.sampled_from([1.1, 2.0, 3.7]), st.integers(0, 99))
 def test_scaling_demand_preserves_existing_arrivals(data: dict[str, Any], factor: float, seed: int) -> None:
-    scale = data["arrivals"]["scale"]
-    more = changed(data, {"arrivals.scale": scale * factor})
+    scale = data["arrivals"]["volume_factor"]
+    more = changed(data, {"arrivals.volume_factor": scale * factor})
     assert_among(
         simulate_single_batch(make_journey(data), 2, seed=seed),
         simulate_single_batch(make_journey(more), 2, seed=seed),

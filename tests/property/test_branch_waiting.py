@@ -119,7 +119,7 @@ def test_more_servers_never_increase_any_wait(
     # The final count is at least 1, so that every customer is served.
     roster = {**roster, "10:59": 1 + list(roster.values())[-1]}
     larger = {time: count + more.draw(st.integers(0, 2)) for time, count in roster.items()}
-    data = one_queue(touchpoints__counter__service=service)
+    data = one_queue(touchpoints__counter__service_time=service)
     fewer, many = (
         make_journey(changed(data, {"staff.tellers.count": counts})) for counts in (roster, larger)
     )
@@ -133,9 +133,9 @@ def test_more_servers_never_increase_any_wait(
 @settings(max_examples=40)
 @given(st.sampled_from(SERVICES), st.integers(1, 3), st.integers(0, 99))
 def test_more_arrivals_never_reduce_existing_waits(service: dict[str, Any], count: int, seed: int) -> None:
-    data = one_queue(touchpoints__counter__service=service, staff__tellers__count=count)
+    data = one_queue(touchpoints__counter__service_time=service, staff__tellers__count=count)
     before = simulate_single_batch(make_journey(data), 2, seed=seed)
-    after = simulate_single_batch(make_journey(changed(data, {"arrivals.scale": 1.4})), 2, seed=seed)
+    after = simulate_single_batch(make_journey(changed(data, {"arrivals.volume_factor": 1.4})), 2, seed=seed)
     places = {
         (int(day), int(who)): row
         for row, (day, who) in enumerate(zip(after.arrivals.day, after.arrivals.order, strict=True))
@@ -146,20 +146,20 @@ def test_more_arrivals_never_reduce_existing_waits(service: dict[str, Any], coun
 
 def test_wrap_up_and_held_server_equal_a_longer_service() -> None:
     """Waits are identical whether the last 2 minutes are service, wrap-up or a step that holds the server."""
-    longer = one_queue(touchpoints__counter__service={"constant": "5 min"}, staff__tellers__count=3)
+    longer = one_queue(touchpoints__counter__service_time={"constant": "5 min"}, staff__tellers__count=3)
     wraps_up = changed(
         longer,
         {
-            "touchpoints.counter.service": {"constant": "3 min"},
+            "touchpoints.counter.service_time": {"constant": "3 min"},
             "touchpoints.counter.wrap_up": {"constant": "2 min"},
         },
     )
     keeps = changed(
         longer,
         {
-            "touchpoints.counter.service": {"constant": "3 min"},
+            "touchpoints.counter.service_time": {"constant": "3 min"},
             "touchpoints.counter.next": [{"to": "away", "keep_server": True}],
-            "touchpoints.away": {"stage": "T", "service": {"constant": "2 min"}},
+            "touchpoints.away": {"stage": "T", "service_time": {"constant": "2 min"}},
         },
     )
     found = []
@@ -180,7 +180,7 @@ def test_priority_shifts_waiting_to_the_lower_class() -> None:
     data = one_queue(
         segments={"first": {"share": 0.3, "priority": 1}, "rest": {"share": 0.7, "priority": 2}},
         arrivals__per_hour=38,
-        touchpoints__counter__service={"constant": "3 min"},
+        touchpoints__counter__service_time={"constant": "3 min"},
     )
     fifo = simulate_single_batch(make_journey(data), 30)
     ranked = simulate_single_batch(make_journey(changed(data, {"queues.line.discipline": "priority"})), 30)

@@ -38,7 +38,7 @@ def draw_back_office(seed):
     mixture = [{"share": 0.5, "of": {"gamma": {"mean": "40 min", "cv": 0.5}}}, {"share": 0.5, "of": "9 min"}]
     again = {"to": "check", "probability": luck.choice([0.3, 0.8])} | luck.choice([{}, {"after": "2 h"}])
     changes = [
-        {f"staff.{team}.time_factor": luck.choice([0.7, 1.3]), f"staff.{team}.sick": 0.1},
+        {f"staff.{team}.time_factor": luck.choice([0.7, 1.3]), f"staff.{team}.sickness_rate": 0.1},
         {"touchpoints.check.service_time": {"mixture": mixture}, "touchpoints.check.wrap_up": "4 min"},
         {"touchpoints.check.service_time": {"constant": "30 min"}},
         {"touchpoints.check.next": [again, *check["next"]]},

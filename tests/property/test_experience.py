@@ -136,7 +136,7 @@ def test_longer_acceptable_wait_never_lowers_a_score(data: dict[str, Any]) -> No
 def test_higher_attentiveness_never_lowers_a_score(data: dict[str, Any], one: float, other: float) -> None:
     for batch, plan in batches_of(data):
         less, more = (
-            scored(batch, replace(plan, attentive=np.full_like(plan.attentive, share)))
+            scored(batch, replace(plan, attentive_share=np.full_like(plan.attentive_share, share)))
             for share in sorted((one, other))
         )
         assert (more.score >= less.score).all()

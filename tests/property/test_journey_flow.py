@@ -25,7 +25,7 @@ def steps_by_hand(
         for (name, failed), mass in inside.items():
             steps[name] += mass
             point = data["touchpoints"][name]
-            fails = point.get("fails", 0)
+            fails = point.get("failure_rate", 0)
             ways = {(point.get("if_failed", "leave"), True): fails}
             left = 1 - fails
             for rule in point.get("next", []):

@@ -227,12 +227,12 @@ def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, sc
     moved = build_network(
         PEOPLE, number_now[ties[:, 0]].astype(np.int32), number_now[ties[:, 1]].astype(np.int32)
     )
-    felt = compute_contagion(one, network, 9, behaviour.leaving)
-    assert_allclose(compute_contagion(other, moved, 9, behaviour.leaving), felt[order], rtol=1e-12)
+    felt = compute_contagion(one, network, 9, behaviour.churn)
+    assert_allclose(compute_contagion(other, moved, 9, behaviour.churn), felt[order], rtol=1e-12)
     usual = ChurnCalibration(np.ones(BANKS), np.ones((BANKS, 1)))
     assert_allclose(
-        compute_hazards(other, felt[order], others(other), usual, behaviour.leaving),
-        compute_hazards(one, felt, others(one), usual, behaviour.leaving)[:, order],
+        compute_hazards(other, felt[order], others(other), usual, behaviour.churn),
+        compute_hazards(one, felt, others(one), usual, behaviour.churn)[:, order],
         rtol=1e-12,
     )
 
@@ -260,11 +260,11 @@ def test_extreme_parameters_give_valid_probabilities(
     named: list[float],
 ) -> None:
     rules = behaviour_with(
-        leaving__waiting=by_harm,
-        leaving__heard=heard,
-        leaving__contagion=talk,
-        leaving__pull=by_pull,
-        leaving__per_year=per_year,
+        churn__waiting=by_harm,
+        churn__reputation=heard,
+        churn__contagion=talk,
+        churn__pull=by_pull,
+        churn__annual_rate=per_year,
         choosing__reputation=repute,
     )
     there = np.ones(BANKS, dtype=bool)
@@ -276,15 +276,15 @@ def test_extreme_parameters_give_valid_probabilities(
     banks = BankChoiceSet.from_shares(("", "A", "B"), np.array([0.35, 0.4, 0.25]), there, image)
     drawn = build_attraction(state, banks, rules.choosing)
     felt = np.random.default_rng(1).uniform(0, 30, PEOPLE)
-    usual = calibrate_churn(state, felt, drawn, rules.leaving, 1)
+    usual = calibrate_churn(state, felt, drawn, rules.churn, 1)
     assert np.isfinite(usual.mean_pull).all()
-    hazard = compute_hazards(state, felt, drawn, usual, rules.leaving)
+    hazard = compute_hazards(state, felt, drawn, usual, rules.churn)
     found = ChurnProbabilities.from_hazards(hazard)
     for numbers in (usual.scale, found.voluntary, found.involuntary):
         assert np.isfinite(numbers).all()
         assert (numbers >= 0).all()
     assert (found.voluntary + found.involuntary <= 1 + 1e-12).all()
-    model = make_move_model(state, banks=banks, usual=usual, leaving=rules.leaving, choosing=rules.choosing)
+    model = make_move_model(state, banks=banks, usual=usual, leaving=rules.churn, choosing=rules.choosing)
     probabilities = model.compute_probabilities()
     assert (probabilities.churn.sum(axis=0) <= 1 + 1e-12).all()
     for choice in (probabilities.switcher_choice, probabilities.newcomer_choice):
@@ -306,13 +306,13 @@ def test_people_told_is_monotonic_in_the_mean(mean: float, more: float, u: list[
 
 
 EXTREME_BEHAVIOURS: dict[str, dict[str, Any]] = {
-    "everybody tells everybody": {"telling__probability": 1.0, "telling__told_bad": 100.0,
-                                  "telling__relay": 30.0},
+    "everybody tells everybody": {"word_of_mouth__probability": 1.0, "word_of_mouth__told_bad": 100.0,
+                                  "word_of_mouth__relay": 30.0},
     "the media reach all": {"complaints__grumble": 0.0, "complaints__complain": 0.0, "complaints__media": 1.0,
                             "complaints__media_reach": 10**6},
-    "all follow their friends": {"leaving__contagion": 1e6, "leaving__contagion_months": 1e3},
-    "all leave at a word": {"leaving__waiting": 1e3, "leaving__heard": 1e6, "leaving__per_year": 0.999},
-    "nobody leaves": {"leaving__per_year": 0.0},
+    "all follow their friends": {"churn__contagion": 1e6, "churn__contagion_months": 1e3},
+    "all leave at a word": {"churn__waiting": 1e3, "churn__reputation": 1e6, "churn__annual_rate": 0.999},
+    "nobody leaves": {"churn__annual_rate": 0.0},
     "only repute counts": {"choosing__by_reputation": 1.0, "choosing__by_strength": 0.0,
                            "choosing__by_convenience": 0.0, "choosing__reputation": 1e3},
     "scores are all over": {"visits__disposition_sd": 2.0, "visits__mood_sd": 2.0,
@@ -325,7 +325,7 @@ EXTREME_BEHAVIOURS: dict[str, dict[str, Any]] = {
 def test_projection_survives_extreme_behaviour(name: str) -> None:
     behaviour = behaviour_with(**EXTREME_BEHAVIOURS[name])
     market = replace(
-        scored_market(ScoreDistribution(0.0, 0.8), ScoreDistribution(0.2, 2.0), months=2), burn_in_months=1
+        scored_market(ScoreDistribution(0.0, 0.8), ScoreDistribution(0.2, 2.0), months=2), warm_up_months=1
     )
     option = MarketOption("Today", market, behaviour)
     (found,) = project_options([option], 0, seed=1, replication=0, target_wait_min=10.0)

@@ -18,11 +18,11 @@ from journeysim.scenario.scenario_loader import parse_scenario
 WHOLE: dict[str, Any] = {
     "market": {
         **MARKET,
-        "heard": 0.1,
+        "reputation": 0.1,
         "branches": {"Centre": {"customers": 200, "journey": SMALL}, "Station": {"customers": 100}},
         "rivals": {
             "A": {"share": 0.3, "journey": SMALL},
-            "B": {"share": 0.2, "score": {"mean": 0.1, "sd": 0.4}, "heard": 0.2},
+            "B": {"share": 0.2, "score": {"mean": 0.1, "sd": 0.4}, "reputation": 0.2},
             "C": {"opens": "2027-03-01"},
         },
     },
@@ -43,7 +43,7 @@ ODD = st.one_of(
     st.dictionaries(st.sampled_from(["share", "journey", "score", "opens", "ties", "file", "ä.b"]), NUMBERS),
 )
 KEYS = st.sampled_from(
-    ["share", "journey", "score", "heard", "opens", "customers", "market", "Rival 1.5", "from", "x"]
+    ["share", "journey", "score", "reputation", "opens", "customers", "market", "Rival 1.5", "from", "x"]
 )
 
 
@@ -97,7 +97,7 @@ PATHS = st.one_of(
             "market.branches.Centre.customers",
             "market.branches.New",
             "market.network.file",
-            "market.heard",
+            "market.reputation",
             "market",
             "branches",
             "branches.Centre",

@@ -14,9 +14,9 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.records import format_flow_name
 
 SILENT = {
-    "behaviour.telling.probability": 0,
+    "behaviour.word_of_mouth.probability": 0,
     "behaviour.complaints.media_reach": 0,
-    "behaviour.leaving.contagion": 0,
+    "behaviour.churn.contagion": 0,
 }
 OPTIONS: dict[str, Any] = {
     "Today": {},

@@ -23,14 +23,14 @@ def scoring(market: Market, shape: ScoreDistribution) -> Market:
 # Disable recovery, because a slightly better visit that causes no complaint can leave more harm.
 # # Disable rival pull, because a better rival attracts satisfied customers more strongly.
 ALONE = behaviour_with(
-    telling__probability=0.0,
+    word_of_mouth__probability=0.0,
     complaints__media_reach=0,
     complaints__recovery="none",
-    leaving__contagion=0.0,
-    leaving__pull=0.0,
-    leaving__per_year=0.6,
+    churn__contagion=0.0,
+    churn__pull=0.0,
+    churn__annual_rate=0.6,
 )
-TALKING = behaviour_with(leaving__per_year=0.6)
+TALKING = behaviour_with(churn__annual_rate=0.6)
 
 
 @pytest.mark.slow

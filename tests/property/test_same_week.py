@@ -91,7 +91,7 @@ def journey_of(days: Data, arrivals: Data, roster: Data, opened: list[str], fold
         "needs": {"cash": {"share": 1, "start": "till"}},
         "staff": {"tellers": {"serves": ["line"], "cost_per_hour": 17, **roster}},
         "queues": {"line": {}},
-        "touchpoints": {"till": {"stage": "Pay", "queue": "line", "service": {"constant": "4 min"}}},
+        "touchpoints": {"till": {"stage": "Pay", "queue": "line", "service_time": {"constant": "4 min"}}},
     }
     return parse_journey(json.dumps(data), "week.yaml", folder)
 

@@ -23,7 +23,7 @@ needs:
 
 arrivals:
   per_hour: {09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}
-  scale: 1.0
+  volume_factor: 1.0
   day_of_week: {mon: 1.2, sat: 0.6, sun: 0}
 
 staff:
@@ -33,21 +33,21 @@ staff:
     count: {09:00: 3, 11:30: 4, 14:00: 3}
     serves: [vip_line, counter_line]
     cost_per_hour: 60
-    attentive: 0.8
-  advisers: {count: 2, serves: [adviser_line], cost_per_hour: 90, attentive: 0.9}
+    attentive_share: 0.8
+  advisers: {count: 2, serves: [adviser_line], cost_per_hour: 90, attentive_share: 0.9}
 
 queues:
   door: {}
   kiosk_line: {capacity: 10, balk: {at_length: 6, probability: 0.5}}
   vip_line: {}
-  counter_line: {discipline: priority, conditions: [seated, informed]}
+  counter_line: {discipline: priority, waiting_conditions: [seated, informed]}
   adviser_line: {patience: none}
 
 touchpoints:
   welcome:
     stage: Arrive
     queue: door
-    service: {triangular: {low: 10 s, mode: 20 s, high: 60 s}}
+    service_time: {triangular: {low: 10 s, mode: 20 s, high: 60 s}}
     moment_of_truth: true
     next:
       - {to: vip_counter, when: {segment: vip}}
@@ -57,17 +57,17 @@ touchpoints:
     stage: Transact
     channel: self-service
     queue: kiosk_line
-    service: {lognormal: {mean: 3 min, cv: 0.6}}
-    fails: 0.08
+    service_time: {lognormal: {mean: 3 min, cv: 0.6}}
+    failure_rate: 0.08
     if_failed: counter
   vip_counter:
     stage: Transact
     queue: vip_line
-    service: {gamma: {mean: 7 min, cv: 0.6}}
+    service_time: {gamma: {mean: 7 min, cv: 0.6}}
   counter:
     stage: Transact
     queue: counter_line
-    service: {by_need: {cash: {gamma: {mean: 5 min, cv: 0.7}}, other: {gamma: {mean: 9 min, cv: 0.7}}}}
+    service_time: {by_need: {cash: {gamma: {mean: 5 min, cv: 0.7}}, other: {gamma: {mean: 9 min, cv: 0.7}}}}
     next:
       - {to: adviser, when: {need: advice}, probability: 0.5}
       - {to: leave}
@@ -75,5 +75,5 @@ touchpoints:
     stage: Advise
     kano: attractive
     queue: adviser_line
-    service: {erlang: {mean: 20 min, k: 3}}
+    service_time: {erlang: {mean: 20 min, k: 3}}
 """

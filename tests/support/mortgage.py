@@ -16,12 +16,12 @@ touchpoints:
   talk:
     stage: Advise
     queue: line
-    service: {constant: 30 min}
+    service_time: {constant: 30 min}
     cost: 25
     next:
       - {name: drops, to: leave, outcome: declined, probability: 0.3}
       - {name: decision, to: sign, after: 10 working days, patience: {exponential: {mean: 60 days}}}
-  sign: {stage: Sign, queue: line, service: {constant: 30 min}, next: [{to: leave, outcome: signed}]}
+  sign: {stage: Sign, queue: line, service_time: {constant: 30 min}, next: [{to: leave, outcome: signed}]}
 """
 DROPS = "touchpoints.talk.next.drops.probability"
 AFTER = "touchpoints.talk.next.decision.after"

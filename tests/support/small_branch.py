@@ -13,7 +13,7 @@ arrivals: {per_hour: 40}
 staff: {tellers: {count: 3, serves: [line]}}
 queues: {line: {}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
 """
 
 
@@ -33,8 +33,8 @@ staff:
   advisers: {count: {mon-fri: 4, sat: 0}, serves: [desk line], cost_per_hour: 50}
 queues: {line: {}, desk line: {}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {constant: 2 min}}
-  desk: {stage: Transact, queue: desk line, service: {constant: 50 min}}
+  counter: {stage: Transact, queue: line, service_time: {constant: 2 min}}
+  desk: {stage: Transact, queue: desk line, service_time: {constant: 50 min}}
 """
 """A map with 24 of 32 appointment slots booked and 40 walk-in customers on each weekday."""
 

@@ -206,7 +206,7 @@ def _arrivals(draw: st.DrawFn, opening: int, closing: int, per_hour: int) -> Dat
     rates = st.one_of(st.integers(0, per_hour), st.floats(0.5, per_hour).map(lambda rate: round(rate, 2)))
     arrivals: Data = {"per_hour": draw(_steps(opening, closing, rates))}
     if draw(st.booleans()):
-        arrivals["scale"] = draw(st.sampled_from([0, 0.5, 1.0, 1.3]))
+        arrivals["volume_factor"] = draw(st.sampled_from([0, 0.5, 1.0, 1.3]))
     if draw(st.booleans()):
         arrivals["day_of_week"] = {"mon": draw(st.sampled_from([0.5, 1.2])), "sun": 0}
     return arrivals
@@ -287,7 +287,9 @@ def _queues(draw: st.DrawFn, segments: list[str], needs: list[str], limited: boo
     if draw(st.integers(0, 2)) == 0:
         queue["patience"] = draw(st.one_of(st.just("none"), distributions(segments, needs, 1, 15)))
     if draw(st.booleans()):
-        queue["conditions"] = draw(st.lists(st.sampled_from(["seated", "informed", "alone"]), unique=True))
+        queue["waiting_conditions"] = draw(
+            st.lists(st.sampled_from(["seated", "informed", "alone"]), unique=True)
+        )
     return queue
 
 
@@ -303,20 +305,20 @@ def _touchpoints(
     onward = st.sampled_from([*later, "leave"])
     point: Data = {
         "stage": draw(st.sampled_from(["Arrive", "Transact"])),
-        "service": draw(distributions(segments, needs)),
+        "service_time": draw(distributions(segments, needs)),
     }
     if draw(st.integers(0, 3)):
         point["queue"] = draw(st.sampled_from(lines))
     if draw(st.booleans()):
-        point["fails"] = draw(st.sampled_from([0, 0.1, 0.3, 1]))
+        point["failure_rate"] = draw(st.sampled_from([0, 0.1, 0.3, 1]))
     # Customers only loop back after a failure where failures are rare.
-    returns = point.get("fails") == 0.1 and draw(st.booleans())
-    for key in ("if_failed", "if_balked", "if_reneged", "if_rejected"):
+    returns = point.get("failure_rate") == 0.1 and draw(st.booleans())
+    for key in ("if_failed", "if_balked", "if_abandoned", "if_rejected"):
         if draw(st.booleans()):
             back = key == "if_failed" and returns
             point[key] = draw(st.sampled_from(earlier)) if back else draw(onward)
     if draw(st.integers(0, 3)) == 0:
-        point["if_reneged"] = {
+        point["if_abandoned"] = {
             earlier[-1]: 0.3,
             **dict.fromkeys(later[:1], 0.2),
             "leave": 0.5 if later else 0.7,
@@ -384,7 +386,7 @@ def _reach_all(data: Data, names: list[str]) -> None:
             rules = data["touchpoints"][names[number - 1]].setdefault("next", [{"to": "leave"}])
             rules.insert(0, {"to": name, "probability": 0.5, "name": "added"})
         point = data["touchpoints"][name]
-        ways = [point.get(key, "leave") for key in ("if_failed", "if_balked", "if_reneged", "if_rejected")]
+        ways = [point.get(key, "leave") for key in ("if_failed", "if_balked", "if_abandoned", "if_rejected")]
         for way in (*ways, *(rule["to"] for rule in point.get("next", []))):
             reached.update(way if isinstance(way, dict) else [way])
 
@@ -456,7 +458,7 @@ def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: lis
             uptime = draw(st.sampled_from([{"exponential": {"mean": mean}}, {"constant": mean}]))
             group["breakdown"] = {"uptime": uptime, "repair": draw(families(1, 30))}
         elif group.get("kind") != "machine" and _chance(draw, 3):
-            group["sick"] = draw(st.sampled_from([0.05, 0.5, 1]))
+            group["sickness_rate"] = draw(st.sampled_from([0.05, 0.5, 1]))
     for point in data["touchpoints"].values():
         if "queue" not in point:
             continue
@@ -549,7 +551,7 @@ def _add_data_files(draw: st.DrawFn, data: Data) -> None:
         # Some touchpoints take their first service time from the log.
         columns = {name: draw(st.sampled_from(["first", "second"])) for name in list(data["touchpoints"])[:3]}
         log = {"file": "arrivals.csv", "time": "arrived", "service": columns}
-        data["arrivals"] = {"from_log": log, "scale": draw(st.sampled_from([1.0, 0.5, 1.3]))}
+        data["arrivals"] = {"from_log": log, "volume_factor": draw(st.sampled_from([1.0, 0.5, 1.3]))}
     if _chance(draw):
         data["arrivals"]["appointments"] = dict(draw(st.sampled_from(BOOKED)))
         if _chance(draw, 4):

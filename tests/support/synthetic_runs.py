@@ -20,10 +20,10 @@ journey:
   segments: {regular: {share: 0.9, margin_per_year: 900}, vip: {share: 0.1, margin_per_year: 9000}}
   needs: {cash: {share: 1, start: counter}}
   arrivals: {per_hour: 40}
-  staff: {tellers: {count: 3, serves: [line], cost_per_hour: 60, attentive: 0.8}}
+  staff: {tellers: {count: 3, serves: [line], cost_per_hour: 60, attentive_share: 0.8}}
   queues: {line: {}}
   touchpoints:
-    counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
+    counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
 """
 BRANCH_METRICS = {
     "visits_per_day": 300, "wait_within_target_fraction": 0.86, "reneged_fraction": 0.04, "wait_p90_min": 12,

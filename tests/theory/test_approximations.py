@@ -48,8 +48,8 @@ arrivals: {from_log: {file: came.csv, time: at}}
 staff: {clerk: {count: 1, serves: [a]}, adviser: {count: 1, serves: [b]}}
 queues: {a: {}, b: {}}
 touchpoints:
-  papers: {stage: Advise, queue: a, service: {constant: 10 min}, next: [{to: talk}]}
-  talk: {stage: Advise, queue: b, service: {constant: 20 min}}
+  papers: {stage: Advise, queue: a, service_time: {constant: 10 min}, next: [{to: talk}]}
+  talk: {stage: Advise, queue: b, service_time: {constant: 20 min}}
 """)
     run = journeysim.run(tmp_path / "map.yaml", replications=2, jobs=1, steps=True)
     ends = run.steps.filter(touchpoint="talk", replication=0)["ended_min"].sort()

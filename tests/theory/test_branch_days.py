@@ -78,7 +78,7 @@ def test_daily_factor_is_shared_by_hours_and_segments() -> None:
 def test_higher_demand_keeps_the_daily_factors() -> None:
     """Scaling demand keeps all existing arrivals and the coefficient of variation of the daily factor."""
     fewer, few = counts(0.8)
-    more, many = counts(0.8, arrivals__scale=1.5)
+    more, many = counts(0.8, arrivals__volume_factor=1.5)
     assert set(few.visit_id.tolist()) < set(many.visit_id.tolist())
     assert np.corrcoef(fewer, more)[0, 1] > 0.95
     assert abs(more.mean() - 1.5 * MEAN) < 3.5 * np.sqrt((1.5 * MEAN + (0.8 * 1.5 * MEAN) ** 2) / DAYS)

@@ -32,7 +32,7 @@ MAP = one_queue(
     hours={"open": "09:00", "close": "17:00"},
     segments={"all": {"share": 1, "patience": {"exponential": {"mean": "21 min"}}}},
     staff__tellers__count=SERVERS,
-    touchpoints__counter__service={"exponential": {"mean": "6 min"}},
+    touchpoints__counter__service_time={"exponential": {"mean": "6 min"}},
 )
 
 

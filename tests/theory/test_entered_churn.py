@@ -10,8 +10,8 @@ BUSIER = {"set": {"arrivals.per_hour": 20, "staff.tellers.count": 4}}  # two vis
 
 def simulate_annual_churn(rate, spread, customers, replications, settings=None):
     """Return the mean churn of years 1 to 3."""
-    entered = {"behaviour.leaving.per_year": rate, "behaviour.leaving.spread": spread}
-    market = {"customers": customers, "months": 36, "burn_in_months": None}
+    entered = {"behaviour.churn.annual_rate": rate, "behaviour.churn.heterogeneity": spread}
+    market = {"customers": customers, "months": 36, "warm_up_months": None}
     settings = (settings or {}) | {"set": entered | (settings or {}).get("set", {})}
     run = simulate(town(replications=replications, settings=settings, **market))
     lost, at_risk = (
@@ -39,7 +39,7 @@ def test_a_few_replications_come_close_to_the_entered_churn(spread):
         (0.12, "unknown", 2000, 16, {}),
         (0.12, 0, 2000, 16, {}),
         (0.06, 1, 4000, 16, {}),
-        (0.12, 2, 8000, 24, {"worlds": "spread"}),
+        (0.12, 2, 8000, 24, {"parameter_sampling": "spread"}),
         (0.16, 2.5, 2500, 80, {}),
         (0.12, 3, 8000, 48, BUSIER),
     ],

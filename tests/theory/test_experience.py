@@ -58,7 +58,7 @@ def shape_mean(kano: str, low: float, high: float) -> float:
 @pytest.mark.parametrize("kano", ["linear", "attractive", "must_be"])
 @pytest.mark.parametrize("attentive", [0.0, 0.8, 1.0])
 def test_mean_score_of_an_encounter(kano: str, attentive: float) -> None:
-    journey = branch_without_waits(staff__tellers__attentive=attentive, touchpoints__counter__kano=kano)
+    journey = branch_without_waits(staff__tellers__attentive_share=attentive, touchpoints__counter__kano=kano)
     experience = rules(**PLAIN)
     ends = getattr(experience.encounters, kano)
     share = attentive * shape_mean(kano, *ATTENTIVE) + (1 - attentive) * shape_mean(kano, *INDIFFERENT)
@@ -69,7 +69,7 @@ def test_mean_score_of_an_encounter(kano: str, attentive: float) -> None:
 
 def test_mean_score_of_a_visit_without_a_wait() -> None:
     """The peak is the wait score, unless a bad encounter outweighs the wait."""
-    journey = branch_without_waits(staff__tellers__attentive=0.8)
+    journey = branch_without_waits(staff__tellers__attentive_share=0.8)
     results = replications(journey, rules(**PLAIN), 4)
     wait = math.tanh(1.0)
     assert values(results, "touchpoint", "wait_score_mean") == pytest.approx(wait, abs=1e-6)
@@ -99,7 +99,7 @@ def test_good_visit_share_and_nps_match_normal_distribution() -> None:
 
 
 def test_attentive_encounter_rate_matches_the_map() -> None:
-    journey = branch_without_waits(staff__tellers__attentive=0.65)
+    journey = branch_without_waits(staff__tellers__attentive_share=0.65)
     sure = rules(
         **PLAIN,
         encounters__attentive={"low": 1.0, "high": 1.0},

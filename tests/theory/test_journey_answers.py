@@ -15,7 +15,7 @@ TWO_ADVISERS = {"staff.advisers.count": 2, AFTER: "14 days", "touchpoints.talk.c
 
 
 def run(journey, options, replications=4, **settings):
-    scenario = journeysim.what_if(journey, options, first_day="2027-01-04", **settings)
+    scenario = journeysim.what_if(journey, options, start_date="2027-01-04", **settings)
     return journeysim.run(scenario, replications=replications, jobs=1, steps=False)
 
 
@@ -67,15 +67,15 @@ def test_losing_applicants_loses_money_in_a_market():
 
 
 def test_an_attentive_greeter_does_not_lower_scores():
-    counter = {"stage": "Transact", "queue": "line", "service": {"gamma": {"mean": "5 min", "cv": 0.7}}}
+    counter = {"stage": "Transact", "queue": "line", "service_time": {"gamma": {"mean": "5 min", "cv": 0.7}}}
     journey = mortgage(
         {"arrivals.per_hour": 14, "staff.advisers.count": 2, "touchpoints": {"talk": counter}}, ["outcomes"]
     )
-    welcome = {"stage": "Arrive", "queue": "door", "kano": "attractive", "service": {"constant": "10 s"}}
+    welcome = {"stage": "Arrive", "queue": "door", "kano": "attractive", "service_time": {"constant": "10 s"}}
     greeter = {
         "needs.mortgage.start": "welcome",
         "queues.door": {},
-        "staff.greeter": {"count": 1, "serves": ["door"], "attentive": 1},
+        "staff.greeter": {"count": 1, "serves": ["door"], "attentive_share": 1},
         "touchpoints.welcome": welcome | {"next": [{"to": "talk"}]},
     }
     _, greeted = run(journey, {"Today": {}, "Greeter": greeter}).options
@@ -85,7 +85,7 @@ def test_an_attentive_greeter_does_not_lower_scores():
 
 @pytest.mark.parametrize(("today", "changed"), [(0, 25), (25, 0)])
 def test_step_cost_missing_from_one_option_counts_as_zero(today, changed):
-    talk = {"stage": "Advise", "queue": "line", "service": {"constant": "5 min"}, "cost": today}
+    talk = {"stage": "Advise", "queue": "line", "service_time": {"constant": "5 min"}, "cost": today}
     journey = mortgage({"touchpoints": {"talk": talk}}, ["outcomes"])
     finished = run(journey, {"Today": {}, "Changed": {"touchpoints.talk.cost": changed}})
     comparer = OptionComparer(finished)

@@ -11,7 +11,7 @@ from tests.support.market.small_town import simulate, town
 from journeysim import MarketRules
 
 pytestmark = pytest.mark.usefixtures("without_long_horizon")
-SPREAD = {"behaviour.leaving.spread": 1.2}
+SPREAD = {"behaviour.churn.heterogeneity": 1.2}
 
 
 def values(run, metric, name="", option="Today"):
@@ -27,14 +27,14 @@ def by_month(run, metric):
     ("young", "old", "changes"),
     [
         (0.5, 0.02, {}),
-        pytest.param(0.15, 0.04, {"behaviour.leaving.per_year": 0.3}, marks=pytest.mark.slow),
+        pytest.param(0.15, 0.04, {"behaviour.churn.annual_rate": 0.3}, marks=pytest.mark.slow),
         pytest.param(0.02, 0.3, SPREAD, marks=pytest.mark.slow),
         pytest.param(0.3, 0.5, {"market.programmes.Calls": {"win_back": 0.3}}, marks=pytest.mark.slow),
     ],
 )
 def test_every_replication_reproduces_the_churn_of_each_segment(young, old, changes):
-    market = {"customers": 1000, "months": 12, "burn_in_months": 12}
-    settings = {"worlds": "spread", "set": changes}
+    market = {"customers": 1000, "months": 12, "warm_up_months": 12}
+    settings = {"parameter_sampling": "spread", "set": changes}
     run = simulate(
         town(replications=2, settings=settings, churn_per_year={"young": young, "old": old}, **market)
     )
@@ -44,8 +44,8 @@ def test_every_replication_reproduces_the_churn_of_each_segment(young, old, chan
 
 
 def test_other_segments_keep_the_default_churn_rate():
-    settings = {"set": {"behaviour.leaving.per_year": 0.1}}
-    run = simulate(town(customers=1000, burn_in_months=12, churn_per_year={"young": 0.4}, settings=settings))
+    settings = {"set": {"behaviour.churn.annual_rate": 0.1}}
+    run = simulate(town(customers=1000, warm_up_months=12, churn_per_year={"young": 0.4}, settings=settings))
     assert 1 - values(run, "retained_fraction", "old") ** 4 == pytest.approx(0.1, abs=0.015)
 
 
@@ -63,9 +63,9 @@ class ConstantHazard(MarketRules):
 
 @pytest.mark.parametrize("discount", [pytest.param(0, marks=pytest.mark.slow), 0.1])
 def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
-    changes = {"leaving.died": 0, "leaving.moved": 0, "money.served_share": 0, "money.discount": discount}
+    changes = {"churn.died": 0, "churn.moved": 0, "money.served_share": 0, "money.discount_rate": discount}
     settings = {"behaviour": {"set": changes}, "set": {"segments.old.margin_per_year": 900}}
-    options = {"Today": {}, "Onboarding": {"market.programmes.All": {"churn": 0.5}}}
+    options = {"Today": {}, "Onboarding": {"market.programmes.All": {"churn_factor": 0.5}}}
     run = simulate(town(options, settings=settings), rules=ConstantHazard())
     for option, hazard in (("Today", 0.3), ("Onboarding", 0.15)):
         ratio = (np.exp(-hazard) / (1 + discount)) ** (1 / 12)
@@ -76,9 +76,9 @@ def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
 
 
 @pytest.mark.claims
-@pytest.mark.parametrize("level", [{"behaviour.leaving.per_year": 0.12}, {}], ids=["given", "unknown"])
+@pytest.mark.parametrize("level", [{"behaviour.churn.annual_rate": 0.12}, {}], ids=["given", "unknown"])
 def test_baseline_is_stationary_with_heterogeneous_churn(level):
-    market = {"replications": 8, "customers": 2000, "burn_in_months": 48}
+    market = {"replications": 8, "customers": 2000, "warm_up_months": 48}
     run = simulate(town(settings={"set": SPREAD | level}, months=36, **market))
     without = simulate(town(settings={"set": level}, **market))
     lost = by_month(run, "lost").reshape(3, 12).sum(axis=1)
@@ -93,7 +93,7 @@ def test_fader_hardie_2007_seven_year_fit_predicts_twelve(cohort):
     fit = fit_first_years(cohort)
     assert not fit.is_poor
     busier = {"arrivals.per_hour": 32, "staff.tellers.count": 6}
-    settings = {"behaviour": fit, "worlds": "spread", "set": busier}
+    settings = {"behaviour": fit, "parameter_sampling": "spread", "set": busier}
     run = simulate(town(replications=4, customers=10_000, months=144, settings=settings))
 
     # Kaplan-Meier estimate for the customers who joined during the simulation

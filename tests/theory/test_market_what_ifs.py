@@ -16,7 +16,7 @@ pytestmark = pytest.mark.claims
 
 STAFF = ("greeters", "tellers", "advisers", "vip_window", "machines", "supervisor")
 PEOPLE = ("greeters", "tellers", "advisers", "vip_window")
-SILENCE = {"behaviour.telling.probability": 0, "behaviour.complaints.media_reach": 0}
+SILENCE = {"behaviour.word_of_mouth.probability": 0, "behaviour.complaints.media_reach": 0}
 SATURDAY = {
     "hours.sat": {"open": "09:00", "close": "13:00"},
     "arrivals.day_of_week": {"sat": 0.5, "sun": 0},
@@ -44,13 +44,13 @@ CHANGES: dict[str, tuple[dict[str, object], int, int]] = {
     "Open on Saturdays": (SATURDAY, 0, 60),
     "Half the tellers": ({"staff.tellers.count": 2}, -1000, -600),
     "Twice the tellers": ({"staff.tellers.count": 8}, 50, 200),
-    "Friendlier staff": (all_staff("attentive", 0.95, PEOPLE), 60, 200),
+    "Friendlier staff": (all_staff("attentive_share", 0.95, PEOPLE), 60, 200),
     "A rival opens": ({"market.rivals.New bank.opens": "2027-04-01"}, -550, -250),
 }
 """Each option's changes, with lower and upper bounds on its effect on the number of customers."""
 MORE: dict[str, dict[str, object]] = {
-    "Advisers indifferent": {"staff.advisers.attentive": 0, "staff.vip_window.attentive": 0},
-    "Nobody attentive": all_staff("attentive", 0, PEOPLE),
+    "Advisers indifferent": {"staff.advisers.attentive_share": 0, "staff.vip_window.attentive_share": 0},
+    "Nobody attentive": all_staff("attentive_share", 0, PEOPLE),
     "Nobody tells": SILENCE,
     "Half the tellers, nobody tells": SILENCE | {"staff.tellers.count": 2},
 }
@@ -61,12 +61,12 @@ def town() -> Town:
     rivals = {
         "Rival A": {"share": 0.4},
         "Rival B": {"share": 0.25},
-        "New bank": {"score": {"mean": 0.5, "sd": 0.4}, "heard": 0.4},
+        "New bank": {"score": {"mean": 0.5, "sd": 0.4}, "reputation": 0.4},
     }
     changes = {name: change for name, (change, *_) in CHANGES.items()} | MORE
     options: dict[str, object] = {"Today": {}} | {name: {"set": change} for name, change in changes.items()}
     market = {"customers": 12000, "months": 12, "rivals": rivals}
-    return simulate_town("city-branch.yaml", 8, options=options, worlds="spread", **market)
+    return simulate_town("city-branch.yaml", 8, options=options, parameter_sampling="spread", **market)
 
 
 @pytest.mark.parametrize("option", CHANGES)
@@ -123,7 +123,7 @@ def test_bad_stories_affect_acquisition_more_than_churn(town: Town) -> None:
 def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
     """Losses are 10% to 55%, the worst 20% of 1,000 branches that were merged from 2004 to 2009."""
     closed = {f"branches.Station.staff.{group}.count": 0 for group in STAFF} | {
-        "branches.Station.arrivals.scale": 0
+        "branches.Station.arrivals.volume_factor": 0
     }
     moved = closed | {"branches.Centre.staff.tellers.count": 8, "branches.Centre.staff.advisers.count": 4}
     branches = {"Centre": {"customers": 8000}, "Station": {"customers": 4000}}
@@ -131,7 +131,7 @@ def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
         "city-branch.yaml",
         4,
         options={"Today": {}, "Closed": {"set": closed}, "Staff move along": {"set": moved}},
-        worlds="spread",
+        parameter_sampling="spread",
         months=24,
         branches=branches,
     )
@@ -149,7 +149,9 @@ def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
 def test_prices_and_hours_cost_customers_for_years() -> None:
     changes = {name: {"set": CHANGES[name][0]} for name in ("Fees up by half", "Closed on Fridays")}
     market = {"customers": 12000, "months": 36}
-    town = simulate_town("city-branch.yaml", 4, options={"Today": {}} | changes, worlds="spread", **market)
+    town = simulate_town(
+        "city-branch.yaml", 4, options={"Today": {}} | changes, parameter_sampling="spread", **market
+    )
 
     def lost(option: str, month: int) -> float:
         """Return the share of baseline customers that an option has lost by the given month."""
@@ -163,13 +165,13 @@ def test_prices_and_hours_cost_customers_for_years() -> None:
 
 def test_entered_churn_rate_is_reproduced() -> None:
     for worlds in ("none", "spread"):
-        known: dict[str, object] = {"Today": {"set": {"behaviour.leaving.per_year": 0.46}}}
+        known: dict[str, object] = {"Today": {"set": {"behaviour.churn.annual_rate": 0.46}}}
         town = simulate_town("city-branch.yaml", 4, options=known, worlds=worlds, customers=12000, months=12)
         assert town.today.mean("churn_per_year") == pytest.approx(0.46, abs=0.015)
 
 
 def test_good_service_lowers_the_share_of_service_churn() -> None:
-    service = all_staff("attentive", 1, PEOPLE) | {"staff.tellers.count": 12, "staff.advisers.count": 6}
+    service = all_staff("attentive_share", 1, PEOPLE) | {"staff.tellers.count": 12, "staff.advisers.count": 6}
     more = {"staff.vip_window.count": 3, "staff.machines.count": 6, "staff.supervisor.count": 2}
     today: dict[str, object] = {"Today": {"set": service | more}}
     town = simulate_town("city-branch.yaml", 2, options=today, customers=12000, months=12).today
@@ -187,7 +189,7 @@ def test_npv_does_not_depend_on_the_simulated_horizon() -> None:
     }
 
     def gains(months: int) -> list[float]:
-        market = {"months": months, "customers": 600, "burn_in_months": 12}
+        market = {"months": months, "customers": 600, "warm_up_months": 12}
         found = run(make_scenario(options, market, replications=16), jobs=1, steps=False)
         today, *others = (option.metrics["worth_3_years"].mean for option in found.options)
         return [worth - today for worth in others]

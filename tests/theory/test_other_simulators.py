@@ -32,7 +32,11 @@ def shop(**parts: Any) -> dict[str, Any]:
         "staff": {"tellers": {"count": 2, "serves": "line"}},
         "queues": {"line": {}},
         "touchpoints": {
-            "counter": {"stage": "T", "queue": "line", "service": {"erlang": {"mean": "1.5 min", "k": 4}}}
+            "counter": {
+                "stage": "T",
+                "queue": "line",
+                "service_time": {"erlang": {"mean": "1.5 min", "k": 4}},
+            }
         },
     } | parts
 
@@ -81,7 +85,7 @@ def test_jockeying_between_fast_and_slow_servers() -> None:
             "counter": {
                 "stage": "T",
                 "queue": "counters",
-                "service": {"uniform": {"low": "1 min", "high": "3 min"}},
+                "service_time": {"uniform": {"low": "1 min", "high": "3 min"}},
             }
         },
     )
@@ -104,7 +108,7 @@ def test_shortest_queue_with_and_without_jockeying() -> None:
     services = {
         need: {"constant": f"{60 * minutes:.4g} s"} for need, minutes in zip(needs, SERVICES_MIN, strict=True)
     }
-    point = {"stage": "T", "service": {"by_need": services}}
+    point = {"stage": "T", "service_time": {"by_need": services}}
     data = shop(
         needs={
             need: {"share": 0.1, "start": "one" if number else "two"} for number, need in enumerate(needs)
@@ -138,7 +142,9 @@ def test_non_preemptive_priorities() -> None:
         arrivals={"per_hour": 600},
         staff={"doctors": {"count": 1, "serves": "line"}},
         queues={"line": {"discipline": "priority"}},
-        touchpoints={"counter": {"stage": "T", "queue": "line", "service": {"exponential": {"mean": "4 s"}}}},
+        touchpoints={
+            "counter": {"stage": "T", "queue": "line", "service_time": {"exponential": {"mean": "4 s"}}}
+        },
     )
     expected = formulas.single_server_priorities(
         [600 * share for share in shares.values()], [4 / 60] * 3, [1.0] * 3

@@ -12,10 +12,10 @@ from journeysim.market import OURS, MarketOption, project_options
 _NO_INFLUENCE = "heard satisfied contagion pull product indifferent_staff waiting died moved rival"
 KEPT = 0.7  # share of the customers who stay for a year
 P = 1 - KEPT ** (1 / 12)  # monthly churn
-CONSTANT_CHURN = {f"behaviour.leaving.{key}": 0 for key in _NO_INFLUENCE.split()} | {
-    "behaviour.leaving.newcomer": 1,
-    "behaviour.leaving.other_relationships": -float(np.log(KEPT)),
-    "behaviour.telling.relay": 0,
+CONSTANT_CHURN = {f"behaviour.churn.{key}": 0 for key in _NO_INFLUENCE.split()} | {
+    "behaviour.churn.newcomer": 1,
+    "behaviour.churn.other_relationships": -float(np.log(KEPT)),
+    "behaviour.word_of_mouth.relay": 0,
 }
 
 
@@ -63,7 +63,7 @@ def test_save_call_also_pays_for_those_who_were_not_leaving(at_risk, called):
     [
         {"win_back": 0.2, "at_risk_share": 0},
         {"win_back": 0.2, "at_risk_share": 0.5, "after_months": 3},
-        {"churn": 0.5, "at_risk_share": 0.5},
+        {"churn_factor": 0.5, "at_risk_share": 0.5},
     ],
 )
 def test_at_risk_share_is_positive_and_only_for_save_calls(programme):
@@ -72,7 +72,8 @@ def test_at_risk_share_is_positive_and_only_for_save_calls(programme):
 
 
 @pytest.mark.parametrize(
-    ("effect", "stays", "treated"), [({"churn": 0.5}, (1 - P) ** 0.5, 1), ({"win_back": 0.5}, 1 - P / 2, P)]
+    ("effect", "stays", "treated"),
+    [({"churn_factor": 0.5}, (1 - P) ** 0.5, 1), ({"win_back": 0.5}, 1 - P / 2, P)],
 )
 def test_filters_limit_effect_and_cost_to_their_segment_and_months(effect, stays, treated):
     filters = {"segments": ["young"], "from": "2027-02-10", "until": "2027-03-05", "cost_each": 2}
@@ -96,7 +97,7 @@ def survive(result, months):
 @pytest.mark.slow
 def test_onboarding_halves_the_hazard_of_the_first_six_months_only():
     ((today, option),) = simulate(
-        {"churn": 0.5, "first_months": 6}, trace="customers", months=18, customers=6000
+        {"churn_factor": 0.5, "max_tenure_months": 6}, trace="customers", months=18, customers=6000
     )
     assert_mean(survive(option, 6), KEPT**0.25)
     assert_mean(survive(option, 12), KEPT**0.75)
@@ -117,7 +118,7 @@ def test_delayed_win_back_regains_its_share_of_one_cohort():
 
 
 def test_delayed_win_back_filters_by_tenure_at_churn():
-    programme = {"win_back": 0.4, "after_months": 1, "first_months": 12}
+    programme = {"win_back": 0.4, "after_months": 1, "max_tenure_months": 12}
     ((today, option),) = simulate(programme, trace="customers", customers=3000, months=2)
     start = today.option_state.trace.at_start
     left = np.isin(start["person"], today.option_state.trace.moves[0]["left"])
@@ -128,7 +129,9 @@ def test_delayed_win_back_filters_by_tenure_at_churn():
 
 def test_referral_converts_its_share_of_recommendations():
     errors = []
-    for today, option in simulate({"referral": 0.05}, 8, months=1, word_of_mouth={"model": "well_mixed"}):
+    for today, option in simulate(
+        {"referral_conversion_rate": 0.05}, 8, months=1, word_of_mouth={"model": "well_mixed"}
+    ):
         people, told = option.option_state.market.people, option.months[0]["first_told_good"]
         others = people - option.months[0]["customer_months"]
         expected = others * (1 - P / 2) * (1 - (1 - 0.05 / people) ** told)
@@ -142,7 +145,7 @@ def test_referral_converts_its_share_of_recommendations():
 
 @pytest.mark.parametrize(("key", "factor"), [({}, 0.82), ({"referred_churn": 0.5}, 0.5)])
 def test_referred_customers_churn_less_after_programme_ends(key, factor):
-    programme = {"referral": 1, "until": "2027-01-31"} | key
+    programme = {"referral_conversion_rate": 1, "until": "2027-01-31"} | key
     ((_, option),) = simulate(programme, months=2)
     ((_, plain),) = simulate(programme | {"referred_churn": 1}, months=2)
     state = option.option_state.state

@@ -20,7 +20,7 @@ def steady_state(**changes: Any) -> dict[str, float]:
     defaults = {
         "hours": "00:00-24:00",
         "staff__tellers__count": 1,
-        "touchpoints__counter__service": FIVE_MINUTES,
+        "touchpoints__counter__service_time": FIVE_MINUTES,
     }
     journey = make_journey(one_queue(**(defaults | changes)))
     days = list_open_days(journey, MONDAY, 500)
@@ -53,7 +53,7 @@ def test_two_lines_that_share_four_places_turn_away_6_of_26() -> None:
         needs={"cash": {"share": 0.5, "start": "counter"}, "loan": {"share": 0.5, "start": "desk"}},
         staff__advisers={"count": 1, "serves": ["desk_line"]},
         queues__desk_line={},
-        touchpoints__desk={"stage": "T", "queue": "desk_line", "service": FIVE_MINUTES},
+        touchpoints__desk={"stage": "T", "queue": "desk_line", "service_time": FIVE_MINUTES},
         waiting_areas={"hall": {"queues": ["line", "desk_line"], "capacity": 4}},
     )
     assert found["rejected_fraction"] == pytest.approx(6 / 26, abs=0.005)
@@ -77,7 +77,7 @@ def test_extra_wait_delays_every_service_by_exactly_its_length() -> None:
 
 
 def test_no_show_as_long_as_a_service_gives_the_waits_of_a_queue_without_abandonment() -> None:
-    constant = {"touchpoints__counter__service": {"constant": "3 min"}}
+    constant = {"touchpoints__counter__service_time": {"constant": "3 min"}}
     line = {"patience": FIVE_MINUTES, "no_show_time": "3 min"}
     patient, leaving = steps_of(**constant), steps_of(queues__line=line, **constant)
     is_served = leaving.outcome == StepOutcome.SERVED
@@ -88,7 +88,7 @@ def test_no_show_as_long_as_a_service_gives_the_waits_of_a_queue_without_abandon
 def test_calling_ratio_changes_who_waits_but_not_the_total_wait() -> None:
     branch = {
         "segments": {"vip": {"share": 0.2}, "regular": {"share": 0.8}},
-        "touchpoints__counter__service": {"constant": "3 min"},
+        "touchpoints__counter__service_time": {"constant": "3 min"},
     }
     fifo, ratio = steps_of(**branch), steps_of(queues__line={"calls": {"vip": 1, "regular": 1}}, **branch)
     assert not np.array_equal(ratio.started, fifo.started)

@@ -25,8 +25,8 @@ arrivals: {per_hour: {"09:00": 24, "11:00": 36, "14:00": 26}}
 staff: {people: {count: {"09:00": 3, "11:00": 4, "14:00": 3}, serves: [line]}}
 queues: {line: {}}
 touchpoints:
-  cash: {stage: Serve, queue: line, service: {gamma: {mean: 4 min, cv: 0.8}}}
-  advice: {stage: Serve, queue: line, service: {gamma: {mean: 11 min, cv: 0.8}}}
+  cash: {stage: Serve, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.8}}}
+  advice: {stage: Serve, queue: line, service_time: {gamma: {mean: 11 min, cv: 0.8}}}
 """
 
 

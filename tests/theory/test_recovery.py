@@ -46,18 +46,18 @@ def iter_parameters(journey, fit):
             yield f"share of {need}, {segment}", own, journey.needs[need].share_for(segment)
     for name, place in fit.places.items():
         point = journey.touchpoints[name]
-        for need, by_segment in place.service.items():
+        for need, by_segment in place.service_time.items():
             for segment, service in by_segment.items():
                 kind = (segment or next(iter(journey.segments)), need or next(iter(journey.needs)))
-                truth = point.service.resolve(*kind)
+                truth = point.service_time.resolve(*kind)
                 yield f"service at {name}, {need}, {segment}", service.fitted.mean_s, 60 * truth.mean_min()
                 shape = service.fitted.shape
                 if service.fitted.family == truth.family == "gamma":
                     yield f"shape at {name}, {need}, {segment}", shape, truth.params.shape_value
                 if service.fitted.family == truth.family == "lognormal":
                     yield f"sigma at {name}, {need}, {segment}", shape, truth.params.sigma_log
-        if place.route.fails is not None:
-            yield f"failures at {name}", place.route.fails, point.fails
+        if place.route.failure_rate is not None:
+            yield f"failures at {name}", place.route.failure_rate, point.failure_rate
         yield from iter_routing_shares(journey, name, place.route.ways)
     for segment, by_need in fit.patience.items():
         truth = journey.segments[segment].patience

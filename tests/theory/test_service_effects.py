@@ -10,16 +10,16 @@ pytestmark = pytest.mark.claims
 ALL_STAFF = ("greeters", "tellers", "advisers", "vip_window")
 TWO_FEWER = {"staff.tellers.count": 2}
 SILENT = {
-    "behaviour.telling.probability": 0,
+    "behaviour.word_of_mouth.probability": 0,
     "behaviour.complaints.media_reach": 0,
-    "behaviour.leaving.contagion": 0,
+    "behaviour.churn.contagion": 0,
 }
 MONTH = {"from": "2027-03-04", "until": "2027-04-03"}
 OPTIONS: dict[str, object] = {
     "Today": {},
     "Two tellers fewer": {"set": TWO_FEWER},
-    "Attentive staff": {"set": {f"staff.{group}.attentive": 0.9 for group in ALL_STAFF}},
-    "More demand": {"set": {"arrivals.scale": 1.6}},
+    "Attentive staff": {"set": {f"staff.{group}.attentive_share": 0.9 for group in ALL_STAFF}},
+    "More demand": {"set": {"arrivals.volume_factor": 1.6}},
     "Slow recovery": {"set": {"behaviour.complaints.recovery": "slow"}},
     "Fast recovery": {"set": {"behaviour.complaints.recovery": "fast"}},
     "Bad month": {"set": TWO_FEWER, "period": MONTH},

@@ -20,8 +20,10 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 
 DAYS, REPLICATIONS = 10, 6
-TRAINED = {f"staff.{group}.attentive": 1.0 for group in ("greeters", "tellers", "advisers", "vip_window")}
-CROWDED = {"arrivals.scale": 1.15}
+TRAINED = {
+    f"staff.{group}.attentive_share": 1.0 for group in ("greeters", "tellers", "advisers", "vip_window")
+}
+CROWDED = {"arrivals.volume_factor": 1.15}
 MACHINES = {
     "staff.machines.count": 4,
     "touchpoints.welcome.next.cash.to": {"kiosk": 0.9, "counter": 0.1},
@@ -60,30 +62,32 @@ def partial_kiosk_awareness(told: float) -> dict[str, Any]:
 
 
 UNEVEN = {
-    f"touchpoints.{counter}.service.by_need.{need}.gamma.cv": 1.4
+    f"touchpoints.{counter}.service_time.by_need.{need}.gamma.cv": 1.4
     for counter in ("counter", "vip_counter")
     for need in ("cash", "other")
 }
 LEVERS: dict[str, dict[str, Any]] = {
-    "Process": {"touchpoints.kiosk.fails": 0.0},
+    "Process": {"touchpoints.kiosk.failure_rate": 0.0},
     "Staff training": TRAINED,
     "Roster": {"staff.tellers.count": 6},
     "Self-service": MACHINES,
     "Crowded": CROWDED,
     "Crowded, self-service": CROWDED | MACHINES,
-    "Signs": {"queues.counter_line.conditions": ["seated", "informed", "explained", "fair"]},
-    "Rest area": {"queues.counter_line.conditions": ["seated", "informed", "comfortable", "occupied"]},
-    "Bare hall": {"queues.counter_line.conditions": []},
+    "Signs": {"queues.counter_line.waiting_conditions": ["seated", "informed", "explained", "fair"]},
+    "Rest area": {
+        "queues.counter_line.waiting_conditions": ["seated", "informed", "comfortable", "occupied"]
+    },
+    "Bare hall": {"queues.counter_line.waiting_conditions": []},
     "VIPs wait like all": {"segments.vip.acceptable_wait": {"lognormal": {"median": "15 min", "sigma": 0.4}}},
     "VIPs alike": {"segments.vip.encounter_weight": 1},
     "VIPs alike, trained": {"segments.vip.encounter_weight": 1, **TRAINED},
     "VIPs last": {"staff.tellers.serves": ["counter_line", "vip_line"]},
-    "Smiles": {"staff.greeters.attentive": 1.0},
-    "Slow back office": {"touchpoints.approval.service": {"gamma": {"mean": "6 min", "cv": 0.5}}},
-    "Careless back office": {"touchpoints.form_check.fails": 0.3},
+    "Smiles": {"staff.greeters.attentive_share": 1.0},
+    "Slow back office": {"touchpoints.approval.service_time": {"gamma": {"mean": "6 min", "cv": 0.5}}},
+    "Careless back office": {"touchpoints.form_check.failure_rate": 0.3},
     "Complaint desk": {
-        "queues.complaint_line.conditions": ["seated", "comfortable"],
-        "staff.advisers.attentive": 1.0,
+        "queues.complaint_line.waiting_conditions": ["seated", "comfortable"],
+        "staff.advisers.attentive_share": 1.0,
     },
     "Uneven service": UNEVEN,
     "Half knowing": partial_kiosk_awareness(0.0),
@@ -237,17 +241,17 @@ queues: {kiosk_line: {}, line: {}}
 touchpoints:
   door:
     stage: Arrive
-    service: {constant: 1 s}
+    service_time: {constant: 1 s}
     next:
       - {to: kiosk, when: {segment: knows}}
       - {to: sign}
   sign:
     stage: Arrive
     lane: back
-    service: {constant: 1 s}
+    service_time: {constant: 1 s}
     next: [{to: kiosk, name: told, probability: 0}, {to: counter}]
-  kiosk: {stage: Transact, queue: kiosk_line, service: {gamma: {mean: 3 min, cv: 0.7}}}
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 5 min, cv: 0.7}}}
+  kiosk: {stage: Transact, queue: kiosk_line, service_time: {gamma: {mean: 3 min, cv: 0.7}}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 5 min, cv: 0.7}}}
 """
 
 

@@ -19,7 +19,7 @@ from tests.support.market.claims import (
 from journeysim.market import default_behaviour
 
 THIRD = {
-    "arrivals.scale": 0.3,
+    "arrivals.volume_factor": 0.3,
     "staff.tellers.count": 2,
     "staff.advisers.count": 1,
     "staff.machines.count": 1,
@@ -39,7 +39,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
         recovery.capitalize(): {"set": smaller | {"behaviour.complaints.recovery": recovery}}
         for recovery in ("none", "unresolved", "slow", "fast")
     }
-    taught_nothing = {"behaviour.complaints.recovery": "fast", "behaviour.complaints.lessons": 0}
+    taught_nothing = {"behaviour.complaints.recovery": "fast", "behaviour.complaints.learning_rate": 0}
     options["Fast, nothing learnt"] = {"set": smaller | taught_nothing}
     # The two rivals have the same mean visit score, but one has twice the standard deviation.
     rivals = {
@@ -51,7 +51,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
         4 if is_city else 2,
         customers=12000 if is_city else 3600,
         months=6,
-        burn_in_months=2,
+        warm_up_months=2,
         rivals=rivals,
         options=options,
         baseline="None",

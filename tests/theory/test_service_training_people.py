@@ -90,7 +90,7 @@ def test_first_visit_has_the_largest_effect() -> None:
         assert abs(first) >= 1.6 * abs(later)
         state.heard[1] = 1 / RULES.choosing.reputation
         usual = ChurnCalibration(np.ones(2), np.ones((2, 1)))
-        hazard = compute_hazards(state, np.zeros(2), others(state), usual, RULES.leaving)
+        hazard = compute_hazards(state, np.zeros(2), others(state), usual, RULES.churn)
         leaves = hazard[FIRST_VOLUNTARY:].sum(axis=0)
         assert (leaves[0] > 1.7 * leaves[1]) == (score < 0)
 
@@ -106,7 +106,7 @@ def test_choice_is_50_reputation_30_strength_20_convenience() -> None:
     )
     to = sample_choices(state, banks, np.zeros((3, 1)), RULES.choosing, STREAMS, newcomers=True)
     kinds = RULES.choosing
-    assert (kinds.by_reputation, kinds.by_strength, kinds.by_convenience) == (0.5, 0.3, 0.2)
+    assert (kinds.by_reputation, kinds.by_size, kinds.by_convenience) == (0.5, 0.3, 0.2)
     # Choosing by reputation selects bank 0, by strength bank 1, and by convenience either bank.
     assert_share(float((to == 0).sum()), number, 0.5 + 0.2 / 2)
     assert_share(float((to == 1).sum()), number, 0.3 + 0.2 / 2)
@@ -119,10 +119,12 @@ def test_stories_reach_people_who_did_not_visit() -> None:
     state = people(number)
     senders = np.arange(0, number, 100)
     visits = make_visits(np.full(senders.size, -0.9), 1, senders)
-    rules = RULES.model_copy(update={"telling": RULES.telling.model_copy(update={"probability": 1.0})})
+    rules = RULES.model_copy(
+        update={"word_of_mouth": RULES.word_of_mouth.model_copy(update={"probability": 1.0})}
+    )
     reaction = update_satisfaction(state, visits, rules, np.ones(1), STREAMS)
     exposures = simulate_cascade(
-        sample_stories(visits, rules.telling, STREAMS), visits, reaction, network, rules, STREAMS
+        sample_stories(visits, rules.word_of_mouth, STREAMS), visits, reaction, network, rules, STREAMS
     )
     assert exposures.first_hand_count > 0
     # Each recipient, first-hand or not, passes the story on to a Poisson number of people with mean 0.1.
@@ -135,7 +137,7 @@ def test_stories_reach_people_who_did_not_visit() -> None:
     assert (state.satisfaction[others] == 0).all()
     before = state.heard.copy()
     nothing = simulate_cascade(
-        sample_stories(Visits.none(), rules.telling, STREAMS),
+        sample_stories(Visits.none(), rules.word_of_mouth, STREAMS),
         Visits.none(),
         reaction[:0],
         network,

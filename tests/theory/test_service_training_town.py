@@ -67,7 +67,7 @@ def test_bad_first_visit_raises_churn(city: Town) -> None:
     for year in city.watched:
         for number, month in enumerate(year):
             person, score = first_visits(month)
-            is_bad = score < RULES.telling.bad_below
+            is_bad = score < RULES.word_of_mouth.bad_below
             gone = np.any([later.left for later in year[number : number + 3]], axis=0)
             for bad in (True, False):
                 at_once[bad].append(month.left[person[is_bad == bad]])
@@ -82,7 +82,7 @@ def test_satisfaction_comes_before_loyalty(city: Town) -> None:
     for one, year in zip(city.today.projected, city.watched, strict=True):
         option_state = one.option_state
         ours = np.flatnonzero(
-            option_state.is_retained & (option_state.state.tenure >= 12 + RULES.leaving.newcomer_months)
+            option_state.is_retained & (option_state.state.tenure >= 12 + RULES.churn.newcomer_months)
         )
         loyal = (
             assign_loyalty_tiers(
@@ -94,7 +94,7 @@ def test_satisfaction_comes_before_loyalty(city: Town) -> None:
         assert (before[loyal] >= RULES.ladder.stable).mean() > 0.95
         assert (before[~loyal] >= RULES.ladder.stable).mean() < 0.9
         new = np.flatnonzero(
-            (option_state.state.bank == OURS) & (option_state.state.tenure < RULES.leaving.newcomer_months)
+            (option_state.state.bank == OURS) & (option_state.state.tenure < RULES.churn.newcomer_months)
         )
         assert (
             assign_loyalty_tiers(
@@ -158,7 +158,7 @@ def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
             assert moved[only_bad].max() < 0 < moved[only_good].min()
         silence = elsewhere & (bad + good == 0)
         assert moved[silence] == pytest.approx(0, abs=1e-12)
-    most = RULES.telling.relay / (1 - RULES.telling.relay)
+    most = RULES.word_of_mouth.relay / (1 - RULES.word_of_mouth.relay)
     assert 0.75 * most < relayed / told < most
 
 

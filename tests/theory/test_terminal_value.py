@@ -14,7 +14,7 @@ OPTIONS = {
     "Dearer": {"segments.old.margin_per_year": 1000},
 }
 MONEY = {
-    "behaviour.money.discount": 0.1,
+    "behaviour.money.discount_rate": 0.1,
     "behaviour.money.served_share": 0,
     "segments.old.margin_per_year": 900,
 }

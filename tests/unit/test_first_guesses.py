@@ -122,7 +122,7 @@ def test_dates_as_keys_are_accepted(branch):
 def test_hint_for_a_scipy_distribution_gives_repeatable_runs(branch):
     distribution = stats.lognorm(s=0.5, scale=5)
     with pytest.raises(journeysim.InputError) as caught:
-        branch.set("touchpoints.counter.service", distribution)
+        branch.set("touchpoints.counter.service_time", distribution)
     (advised,) = re.findall(r"distribution\.ppf\(.*\)\)", str(caught.value))
 
     class Advised(journeysim.OwnRules):

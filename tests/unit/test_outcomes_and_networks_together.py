@@ -47,7 +47,7 @@ def test_a_discount_that_wins_cases_but_loses_value_is_not_said_to_lose_successe
 @pytest.mark.slow
 def test_event_logs_have_the_ids_of_a_users_network(tmp_path):
     graph = nx.relabel_nodes(nx.cycle_graph(400), lambda node: f"C{node}")
-    run = simulate(town(network=graph, months=1, burn_in_months=1), steps=True)
+    run = simulate(town(network=graph, months=1, warm_up_months=1), steps=True)
     expected = dict(run.visits.select(pl.format("customer {}", "customer_id"), "node_id").iter_rows())
     ocel = json.loads(journeysim.report.export(run, "ocel", tmp_path / "log.json").read_bytes())
     found = {

@@ -152,7 +152,7 @@ def test_an_nps_on_its_usual_scale_gets_a_hint_that_works(written, meant):
 )
 def test_searches_warn_that_they_ignore_variants(call):
     """Each call also has a wrong argument, so that nothing is simulated."""
-    variants = {"usual": {}, "busy": {"set": {"arrivals.scale": 1.5}}}
+    variants = {"usual": {}, "busy": {"set": {"arrivals.volume_factor": 1.5}}}
     scenario = journeysim.what_if(BRANCH, OPTIONS, days=1, variants=variants)
     with (
         pytest.warns(InputWarning, match="ignores the scenario's variants") as caught,
@@ -166,7 +166,7 @@ def test_run_and_compare_use_variants_without_a_warning():
     with warnings.catch_warnings():
         warnings.simplefilter("error", InputWarning)
         scenario = journeysim.what_if(
-            BRANCH, days=1, replications=2, variants={"a": {}, "b": ["arrivals.scale=0.5"]}
+            BRANCH, days=1, replications=2, variants={"a": {}, "b": ["arrivals.volume_factor=0.5"]}
         )
         comparison = journeysim.compare(scenario, jobs=1)
     assert list(pickle.loads(pickle.dumps(comparison))) == ["a", "b"]
@@ -178,7 +178,7 @@ class FirstHand(MarketRules):
 
 
 def test_telling_is_not_inert_where_a_custom_rule_replaces_the_model_none(tmp_path):
-    options = {"Today": {}, "Talkative": {"behaviour.telling.told_bad": 20}}
+    options = {"Today": {}, "Talkative": {"behaviour.word_of_mouth.told_bad": 20}}
     scenario = town(options, word_of_mouth={"model": "none"})
     with pytest.warns(InputWarning, match="the model is none"):
         journeysim.run(scenario, jobs=1, steps=False)
@@ -195,7 +195,7 @@ def test_a_ranking_of_branches_warns_that_it_ignores_variants(tmp_path):
     (tmp_path / "north.yaml").write_text(journeysim.load_journey(BRANCH).to_yaml())
     question = tmp_path / "question.yaml"
     question.write_text(
-        "scenario: Where\njourney: all branches\nvariants: {a: {}, b: [arrivals.scale=0.5]}\n"
+        "scenario: Where\njourney: all branches\nvariants: {a: {}, b: [arrivals.volume_factor=0.5]}\n"
         "options: {Today: {}, Two: {set: {branches.north.staff.tellers.count: 2}}}\n"
     )
     with (

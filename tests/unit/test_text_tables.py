@@ -42,5 +42,5 @@ def test_text_wraps_between_words_in_any_script():
 
 
 def test_copyable_setting_is_not_wrapped():
-    for setting in ("--set behaviour.leaving.per_year=0.05", "--set 'segments.Private clients.share=0.1'"):
+    for setting in ("--set behaviour.churn.annual_rate=0.05", "--set 'segments.Private clients.share=0.1'"):
         assert wrap_text(f"Enter it: {setting}", "", 45) == ["Enter it:", setting]

@@ -211,15 +211,17 @@ def _solve_factor(evaluate: Callable[[float], float], baseline: float, measured:
 def _scale_service_time(journey: Journey, touchpoint: str, factor: float) -> Journey:
     point, data = journey.touchpoints[touchpoint], journey.document.data["touchpoints"][touchpoint]
     try:
-        service = Distribution.model_validate(scale_distribution(point.service, data["service"], factor))
+        service = Distribution.model_validate(
+            scale_distribution(point.service_time, data["service_time"], factor)
+        )
     except ValueError:  # the file has more values than a map can hold, so they are left unscaled
         return journey
-    points = {**journey.touchpoints, touchpoint: point.model_copy(update={"service": service})}
+    points = {**journey.touchpoints, touchpoint: point.model_copy(update={"service_time": service})}
     return journey.model_copy(update={"touchpoints": points})
 
 
 def _scale_arrivals(journey: Journey, factor: float) -> Journey:
-    arrivals = journey.arrivals.model_copy(update={"scale": journey.arrivals.scale * factor})
+    arrivals = journey.arrivals.model_copy(update={"volume_factor": journey.arrivals.volume_factor * factor})
     return journey.model_copy(update={"arrivals": arrivals})
 
 

@@ -158,7 +158,7 @@ class VisitSampler:
                 *draw_scheduled_arrivals(plan, batch, streams),
                 generate_arrivals(plan, batch, streams, factor),
             ]
-        if plan.population is not None and plan.scale > 0:
+        if plan.population is not None and plan.volume_factor > 0:
             parts.append(draw_population_arrivals(plan, batch, streams, journey, plan.population))
         return parts
 

@@ -64,7 +64,7 @@ class CaseState:
     """Open cases in the memory of the C library: none at first, or a copy of another state's."""
 
     def __init__(self, original: CaseState | None = None) -> None:
-        self._handle = call("copy_cases", 0 if original is None else original._handle)
+        self._handle: int = call("copy_cases", 0 if original is None else original._handle)
         self._buffer = CaseBuffer.allocate(1 << 12)
         weakref.finalize(self, call, "free_cases", self._handle).atexit = False
 

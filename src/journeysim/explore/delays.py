@@ -39,8 +39,8 @@ def list_delays(journey: Journey) -> list[Delay]:
 
     delays = []
     for name, point in journey.touchpoints.items():
-        if point.without_customer and point.queue is None and (days := count_days(point.service)) >= 1:
-            delays.append(Delay(f"delay.{name}", name, name, None, point.service, days))
+        if point.without_customer and point.queue is None and (days := count_days(point.service_time)) >= 1:
+            delays.append(Delay(f"delay.{name}", name, name, None, point.service_time, days))
         for position, rule in enumerate(point.next):
             if rule.after is not None:
                 slider, days = f"delay.{name}.{rule.name or position + 1}", max(count_days(rule.after), 1.0)
@@ -61,7 +61,7 @@ def change_delays(journey: Journey, steps: Mapping[str, int]) -> Iterator[tuple[
             ("touchpoints", delay.touchpoint),
         )
         if delay.rule is None:
-            yield join_path(*path, "service"), _rewrite_delay(delay, written["service"], days)
+            yield join_path(*path, "service_time"), _rewrite_delay(delay, written["service_time"], days)
             continue
         rules = written["next"]
         after = _rewrite_delay(delay, rules[delay.rule]["after"], days)

@@ -72,7 +72,7 @@ class Evaluation:
         market, warm_up = self.sketch.baseline_option.market, pool.warm_up
         assert market is not None
         assert warm_up is not None
-        estimator = MarketEstimator(warm_up, count_our_customers(market), self.sketch.worlds)
+        estimator = MarketEstimator(warm_up, count_our_customers(market), self.sketch.parameter_sampling)
         metrics = summarise_replications([each.rows for each in estimator.today], self.today.option)
         figures, no_effect = estimator.estimate(estimator.today, warm_up.town)
         today = OptionFigures(build_branch_figures(metrics, self.today, self.sketch), figures)

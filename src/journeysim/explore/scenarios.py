@@ -13,7 +13,7 @@ from typing import Any, get_args
 from journeysim.answer import estimate_customers
 from journeysim.errors import InputError, preview_value
 from journeysim.examples import find_shipped_file, resolve_file
-from journeysim.journey import REMOVE, Document, Journey, to_current_data
+from journeysim.journey import REMOVE, Document, Journey
 from journeysim.language import (
     _,
     capitalise,
@@ -114,7 +114,7 @@ class Baseline:
             with use_language(language):
                 names = {WHAT_IF: capitalise(translate_lazy(join_names(phrases))), **label_baseline()}
             data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
-        return to_yaml(to_current_data(data, "ScenarioFile"))
+        return to_yaml(data)
 
     def with_model(self, model: object) -> Baseline:
         """Return a copy of the baseline that uses another word-of-mouth model.

@@ -173,7 +173,9 @@ def _find_people(journey: Journey) -> dict[str, StaffGroup]:
 
 
 def _get_attentive_share(group: StaffGroup, today: Option) -> float:
-    return today.behaviour.encounters.attentive_share if group.attentive is None else group.attentive
+    return (
+        today.behaviour.encounters.attentive_share if group.attentive_share is None else group.attentive_share
+    )
 
 
 def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
@@ -283,7 +285,7 @@ def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) ->
         case "attentive":
             for name, group in _find_people(journey).items():
                 share = _clip(_get_attentive_share(group, today) + step / 100, 0.0, 1.0)
-                yield join_path("staff", name, "attentive"), share
+                yield join_path("staff", name, "attentive_share"), share
         case "extra_wait":
             yield from build_extra_wait_changes(journey, step).items()
 

@@ -179,7 +179,7 @@ class CustomerLedger:
     def compute_acquisition_cost(self, rules: MoneyRules) -> FloatArray:
         """Return the cost of acquiring customers in each month, shape (months, segments)."""
         new = self.acquired + self.new_customers
-        return np.asarray(new * rules.acquisition * rules.retention_share * self._margins)
+        return np.asarray(new * rules.acquisition_cost_ratio * rules.retention_share * self._margins)
 
     def compute_cash_flow(self, rules: MoneyRules) -> FloatArray:
         """Return the profit margin minus the cost of keeping and winning customers, shape (months,)."""
@@ -249,4 +249,4 @@ def _safe_divide(numerator: FloatArray, denominator: FloatArray) -> FloatArray:
 def compute_discount_factors(rules: MoneyRules) -> FloatArray:
     """Return the discount factor for each month of the 3-year NPV period."""
     month = np.arange(1, NPV_MONTHS + 1)
-    return np.asarray((1 + rules.discount) ** (-month / MONTHS_PER_YEAR))
+    return np.asarray((1 + rules.discount_rate) ** (-month / MONTHS_PER_YEAR))

@@ -128,7 +128,7 @@ class BranchMonth:
     diagnosis: Diagnosis | None = None  # why the branch got worse or better; None if there are too few days
     # first and last day to which the map was fitted; None if fitting failed
     dates: tuple[date, date] | None = None
-    trust: Trust | None = None  # the map's trust rating
+    validation_status: Trust | None = None  # the map's trust rating
     # verdict on the previous map, tested on days it was not fitted to; None if there are no such days
     verdict: AnyVerdict | None = None
     changes: tuple[ChangePoint, ...] = ()  # lasting changes in the past few weeks
@@ -147,7 +147,7 @@ class BranchMonth:
         has_failed = self.verdict is not None and self.verdict.fits(again=True) is False
         # The replay of the month keeps each service's duration, although hurried staff would slow down.
         is_misjudged = self.has_speed_up or "shared-servers" in self.limitations
-        return self.trust == "what-ifs" and not has_failed and not is_misjudged
+        return self.validation_status == "what-ifs" and not has_failed and not is_misjudged
 
 
 def read_branch_records(
@@ -221,7 +221,7 @@ def review_branch_month(
     return replace(
         branch,
         dates=dates,
-        trust=maps.trust,
+        validation_status=maps.trust,
         verdict=verdict,
         merge=maps.renewal,
         limitations=tuple(maps.fit.limitations),
@@ -245,7 +245,7 @@ def _validate_existing_map(
         if not fitted:
             return None, None
         if set(fitted) == set(records.rows.filter("usual_day")["date"]):
-            return None, journey.trust
+            return None, journey.validation_status
         replay = Replay(first=fitted[-1] + timedelta(1), replications=_VALIDATION_REPLICATIONS)
         verdict = build_verdict(validate_map(records, journey, replay, fitted[-1]))
     except InputError:

@@ -105,7 +105,7 @@ def save_forecasts(run: Run, question: Path) -> None:
     if not is_bank_folder(question.parent):
         return
     forecasts = {forecast.option: forecast for forecast in load_forecasts(question)}
-    implemented = {option.name for option in run.scenario.options if option.since is not None}
+    implemented = {option.name for option in run.scenario.options if option.implemented_on is not None}
     forecasts |= {
         forecast.option: forecast
         for forecast in _extract_forecasts(run)
@@ -170,7 +170,7 @@ class ImplementedChange:
 
     branch: str  # the branch's name; empty until the options have been evaluated
     options: tuple[str, ...]  # option names; options that began together share one effect
-    since: date  # the date on which they took effect
+    implemented_on: date  # the date on which they took effect
     target_wait_min: float  # target wait for the service level
     effect: RealisedEffect | None  # None if it is too early to tell
     forecasts: tuple[OptionForecast, ...]  # the saved forecast of each option that has one
@@ -184,7 +184,7 @@ def find_implemented_options(
 ) -> tuple[dict[Path, list[ImplementedChange]], dict[str, str]]:
     """Find the proposed changes that a bank's scenario files mark as implemented.
 
-    An implemented option has a ``since`` date.
+    An implemented option has an ``implemented_on`` date.
 
     Returns
     -------
@@ -213,14 +213,14 @@ def find_implemented_options(
             ImplementedChange(
                 "",
                 (option.name,),
-                option.since,
+                option.implemented_on,
                 scenario.target_wait_min,
                 None,
                 tuple(forecast for forecast in forecasts if forecast.option == option.name),
                 changes=document["options"][option.name].get("set", {}),
             )
             for option in scenario.options
-            if option.since is not None
+            if option.implemented_on is not None
         ]
         if options:
             implemented.setdefault(journey, []).extend(options)
@@ -230,10 +230,12 @@ def find_implemented_options(
 def _has_implemented_option(question: Mapping[str, Any]) -> bool:
     """Return whether a raw scenario file marks any proposed change as implemented.
 
-    An implemented option has a ``since`` date.
+    An implemented option has an ``implemented_on`` date.
     """
     options = question.get("options")
-    return isinstance(options, dict) and any("since" in (option or ()) for option in options.values())
+    return isinstance(options, dict) and any(
+        "implemented_on" in (option or ()) for option in options.values()
+    )
 
 
 def evaluate_changes(
@@ -249,10 +251,10 @@ def evaluate_changes(
     """
     # Include unusual days, because they are part of what actually happened.
     rows = records.rows.with_columns(usual_day=pl.lit(value=True))
-    days = sorted({option.since for option in options})
+    days = sorted({option.implemented_on for option in options})
     evaluations = []
     for begin, since, end in zip([date.min, *days], days, [*days[1:], date.max], strict=False):
-        together = [option for option in options if option.since == since]
+        together = [option for option in options if option.implemented_on == since]
         parts = [
             rows.filter(pl.col("date").is_between(*span, closed="left"))
             for span in ((begin, since), (since, end))
@@ -523,7 +525,7 @@ def _build_counterfactual(
     if not needs and "touchpoints" in sections:
         return before, months
     services = {
-        name: point.model_copy(update={"service": now.touchpoints.get(name, point).service})
+        name: point.model_copy(update={"service_time": now.touchpoints.get(name, point).service_time})
         for name, point in before.touchpoints.items()
     }
     return before.model_copy(update={"touchpoints": services}), months

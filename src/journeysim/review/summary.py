@@ -93,7 +93,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
     title, effect, since = (
         _format_outcome_title(outcome),
         outcome.effect,
-        format_date_range(outcome.since, outcome.since),
+        format_date_range(outcome.implemented_on, outcome.implemented_on),
     )
     if effect is None:
         return _("{what}: too early to tell, because the change only began on {since}.").format(
@@ -193,7 +193,7 @@ def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) ->
     verdict = _compare_with_forecast(outcome, effect)
     return EffectSummary(
         name=_format_outcome_title(outcome),
-        since=format_date_range(outcome.since, outcome.since),
+        since=format_date_range(outcome.implemented_on, outcome.implemented_on),
         low=100 * effect.low,
         change=100 * effect.change,
         high=100 * effect.high,
@@ -337,7 +337,7 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
             yield translate_lazy(lazy_format("{}: {}", name, backtest.sentence))
     if too_few := [name for name in tested if fits[name] is None]:
         yield translate_lazy(lazy_format("{}: too few new days to judge the map", join_names(too_few)))
-    yield from describe_trust_levels({branch.name: branch.trust for branch in branches})
+    yield from describe_trust_levels({branch.name: branch.validation_status for branch in branches})
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
 

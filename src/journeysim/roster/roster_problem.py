@@ -35,6 +35,7 @@ from journeysim.journey import (
     join_path,
     list_daily_work,
     parse_weekdays,
+    to_former_data,
 )
 from journeysim.language import gettext_noop
 from journeysim.roster.curves import StaffOnDuty
@@ -333,7 +334,7 @@ class _WorkerBuilder:
     def _compute_available_window(self, name: str, day: date, other_days: Mapping[date, DailyWork]) -> Span:
         """Return the hours in which an employee can work on a date, allowing for rest between days."""
         begin, end = self.journey.people[name].window_on(self.journey.calendar, day)
-        rest = int(self.journey.rules.rest)
+        rest = int(self.journey.working_time_rules.rest)
         if night := other_days.get(day - _DAY):
             begin = max(begin, night.spans[-1][1] + rest - MINUTES_PER_DAY)
         if morning := other_days.get(day + _DAY):
@@ -596,5 +597,5 @@ class Staffing:
                 for kind, target, today, with_shifts in self.results()
             ],
             **({"week": {"works": assignments, "lacks": shortfalls}} if assignments else {}),
-            "set": dict(self.patches),
+            "set": to_former_data(self.patches, ".Change"),
         }

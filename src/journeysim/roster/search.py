@@ -87,7 +87,7 @@ _SAFETY_MARGIN = 0.005
 """The margin that the integer program adds to each target service level."""
 _AMPLE_STAFF_FACTOR = 3
 """The multiple of today's staff that prevents abandonment and so reveals the full offered load."""
-_INHERITED_SETTINGS = ("first_day", "days", "closed", "target_wait", "behaviour")
+_INHERITED_SETTINGS = ("start_date", "days", "closed", "target_wait", "behaviour")
 
 
 def staff(
@@ -135,16 +135,16 @@ def staff(
     journey = loaded.baseline_option.journey
     by_date = week is not None or ill is not None or bool(journey.people)
     raise_if_problems(_check_inputs(loaded, rule, fresh, by_date=by_date))
-    settings = {key: loaded.resolved[key] for key in _INHERITED_SETTINGS if key in loaded.resolved}
+    settings = {key: loaded.settings[key] for key in _INHERITED_SETTINGS if key in loaded.settings}
     replications, days = loaded.replications, loaded.baseline_option.days
     if by_date:
         dates = list_planning_dates(journey, week or days[0].date, settings.get("closed", ()), ill)
         days = tuple(OpenDay((day - dates[0]).days, day) for day in dates)
-        settings |= {"first_day": dates[0].isoformat(), "days": len(dates)}
+        settings |= {"start_date": dates[0].isoformat(), "days": len(dates)}
         replications *= _WEEKS_PER_RUN
         journey = journey if ill is None else ill.as_leave(journey)
     elif loaded.baseline_option.market is not None:
-        days = list_open_days(journey, date.fromisoformat(settings["first_day"]))
+        days = list_open_days(journey, date.fromisoformat(settings["start_date"]))
     if ill is not None and execution.cluster is None:
         execution = replace(execution, jobs=1)  # starting workers would take longer than the search
     wanted = resolve_targets(journey, targets, loaded.target_wait_min)
@@ -528,8 +528,8 @@ class _RosterSearch:
                     workers=workers,
                     fixed_rosters=fixed_rosters,
                     next_day_kind=mornings if self._never_closes else {},
-                    rest_min=int(journey.rules.rest),
-                    keyholder_count=journey.rules.keys or 0,
+                    rest_min=int(journey.working_time_rules.rest),
+                    keyholder_count=journey.working_time_rules.keys or 0,
                 )
 
     def _optimise(self, parts: Sequence[_Subproblem], fixed_plan: RosterPlan) -> RosterPlan:

@@ -287,8 +287,8 @@ def classify_days(journey: Journey, dates: Sequence[date]) -> tuple[RosterDayKin
         # If all days are atypical, as in a run during a busy season, treat them as typical.
         others |= atypical if len(atypical) < len(days) else set()
         kinds.append(RosterDayKind(format_weekdays_key(weekdays), tuple(days), spans))
-    keys = [*journey.days, *get_day_keys(journey.arrivals.per_hour), *journey.arrivals.factors]
-    terms = dict.fromkeys(term for key in keys for term in parse_day_terms(key, journey.days))
+    keys = [*journey.day_types, *get_day_keys(journey.arrivals.per_hour), *journey.arrivals.factors]
+    terms = dict.fromkeys(term for key in keys for term in parse_day_terms(key, journey.day_types))
     named: dict[str, list[date]] = {}
     for key in reversed([term for term in terms if not is_weekday_term(term)]):
         days = [day for day in dates if day in others and journey.calendar.holds(key, day)]

@@ -196,7 +196,7 @@ def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> I
     for day, name in holidays.items():
         line = next((key for key in reversed(journey.hours.lines) if journey.calendar.holds(key, day)), "")
         if day in week.dates and all(
-            map(is_weekday_term, parse_day_terms(line, journey.days) if line else ())
+            map(is_weekday_term, parse_day_terms(line, journey.day_types) if line else ())
         ):
             yield _("{day} is a public holiday, {name}: is the branch open?").format(
                 day=format_roster_day(day), name=name

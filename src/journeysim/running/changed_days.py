@@ -87,7 +87,7 @@ def _name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey)
     The label uses the map's day keys if they match exactly, and otherwise a date range.
     """
     terms, covered = [], set[date]()
-    for term in (term for key in journey.day_keys for term in parse_day_terms(key, journey.days)):
+    for term in (term for key in journey.day_keys for term in parse_day_terms(key, journey.day_types)):
         selected = {day for day in among if journey.calendar.holds(term, day)}
         if selected <= dates and not selected <= covered:
             terms.append(term)

@@ -23,7 +23,7 @@ def identify_run(scenario: Scenario, extra_files: Mapping[str, bytes] | None = N
     extra_files : further files that identify the run, such as custom rules.
     """
     return add_holidays(
-        compute_run_id(scenario.resolved, {**scenario.files, **(extra_files or {})}), scenario
+        compute_run_id(scenario.settings, {**scenario.files, **(extra_files or {})}), scenario
     )
 
 
@@ -57,4 +57,4 @@ def _find_simulated_dates(option: Option) -> tuple[date, date]:
     first, last = option.days[0], option.days[-1]
     if option.market is None:
         return (*list_warm_up_days(option.journey, first), first)[0].date, last.date
-    return first.date - option.market.burn_in_months * _MONTH - _MARKET_MARGIN, last.date + _MARKET_MARGIN
+    return first.date - option.market.warm_up_months * _MONTH - _MARKET_MARGIN, last.date + _MARKET_MARGIN

@@ -53,11 +53,16 @@ def compute_run_keys(scenario: Scenario, tasks: Sequence[AnyTask], engine: str) 
     for day, names in sorted(group_set_names_by_date(find_changed_days(scenario)).items()):
         for name in names:
             day_sets.setdefault(name, []).append(day.isoformat())
-    shared = {key: value for key, value in scenario.resolved.items() if key not in _NOT_SHARED}
+    shared = {key: value for key, value in scenario.settings.items() if key not in _NOT_SHARED}
     shared["program"] = [engine, dict(get_package_versions(engine)), _digest_program()]
-    shared["run"] = [scenario.seed, scenario.target_wait_min, scenario.worlds, scenario.has_break_even]
+    shared["run"] = [
+        scenario.seed,
+        scenario.target_wait_min,
+        scenario.parameter_sampling,
+        scenario.has_break_even,
+    ]
     shared["baseline"] = _describe(scenario, scenario.baseline_option)
-    keys, changes = {}, json.dumps(scenario.resolved["options"], ensure_ascii=False)
+    keys, changes = {}, json.dumps(scenario.settings["options"], ensure_ascii=False)
     for number, option in enumerate(scenario.options):
         data = shared | {
             "option": None if option.name == scenario.baseline else _describe(scenario, option),
@@ -73,7 +78,7 @@ def compute_run_keys(scenario: Scenario, tasks: Sequence[AnyTask], engine: str) 
 
 def _describe(scenario: Scenario, option: Option) -> list[object]:
     """Describe an option's changes, and the settings that result, which can also depend on other options."""
-    entry, maps = scenario.resolved["options"][option.name], {id(each): each for each in option.journeys}
+    entry, maps = scenario.settings["options"][option.name], {id(each): each for each in option.journeys}
     market = option.market and [
         getattr(option.market, each.name) for each in fields(option.market) if each.name not in _WRITTEN_OUT
     ]

@@ -24,6 +24,7 @@ from pydantic import TypeAdapter
 
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
 from journeysim.files import check_writable_folder, make_folder, write_atomically, write_json
+from journeysim.journey import to_former_data
 from journeysim.language import lazy_format
 from journeysim.running.identity import add_holidays, identify_run
 from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
@@ -174,7 +175,7 @@ def _make_index(scenario: Scenario, identity: str, extra_files: Mapping[str, byt
     variants = {
         each.name: SavedVariant(
             format_folder_name(each.scenario.name, identify_run(each.scenario, extra_files)),
-            dict(each.written),
+            to_former_data(each.written, "VariantFile"),
         )
         for each in scenario.variants
     }

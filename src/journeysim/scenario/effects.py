@@ -25,7 +25,6 @@ from journeysim.journey import (
     format_loc,
     get_nested,
     make_problem,
-    to_current_path,
 )
 from journeysim.language import contains_message, gettext_noop, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
@@ -41,10 +40,11 @@ from journeysim.scenario.scenario import Option, Scenario
 
 _KeyDifference = tuple[Loc, Any, Any]
 """A path, the baseline's value and the option's."""
-_PRICE_KEYS = ("margin_per_year", "sold", "sold_if_satisfied")
+_PRICE_KEYS = ("margin_per_year", "sales_factor", "satisfied_sales_factor")
 _OUR_BANK_KEYS = (
-    "money", "worlds", "complaints.recovery", "complaints.harm_left", "complaints.lessons",
-    "complaints.lessons_most", "leaving.price", "leaving.branch", "choosing.price", "choosing.another_time",
+    "money", "parameter_sampling", "complaints.recovery", "complaints.harm_left", "complaints.learning_rate",
+    "complaints.lessons_most", "churn.price_elasticity", "churn.inconvenience_effect",
+    "choosing.price", "choosing.another_time",
 )  # fmt: skip
 """Behaviour keys that an option changes for our own customers only, and not for the rivals'."""
 
@@ -63,7 +63,7 @@ class InertKey:
 
         The text is a clause to be passed to `translate_lazy`.
         """
-        return lazy_format(self.requirement.reason, key=to_current_path(format_loc(self.path)))
+        return lazy_format(self.requirement.reason, key=format_loc(self.path))
 
 
 @dataclass(frozen=True)
@@ -219,7 +219,7 @@ def _is_outside_horizon(option: Option) -> bool:
     """
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
-    first = option.market.first_day
+    first = option.market.start_date
     return period.last < first or period.first >= add_months(first, max(option.market.months, NPV_MONTHS))
 
 
@@ -231,7 +231,7 @@ def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifferenc
                 getattr(baseline, field.name), getattr(market, field.name), ("market", field.name)
             )
     for before, after in zip(baseline.banks[OURS + 1 :], market.banks[OURS + 1 :], strict=True):
-        for key, name in (("score", "scores"), ("heard", "heard"), ("opens", "opens")):
+        for key, name in (("score", "scores"), ("reputation", "reputation"), ("opens", "opens")):
             path = ("market", "rivals", after.name, key)
             yield from _compare(getattr(before, name), getattr(after, name), path)
 

@@ -22,7 +22,10 @@ _PROBES = 0.25, 0.5
 
 def find_relative_changes(common: LoadedBehaviour, patches: Sequence[Patch]) -> dict[str, RelativeChange]:
     """Return the relative changes that an option's own patches make to parameters with a range, by path."""
-    uncertain = {REPUTATION_WEIGHT, *(path for ranges in common.behaviour.worlds.values() for path in ranges)}
+    uncertain = {
+        REPUTATION_WEIGHT,
+        *(path for ranges in common.behaviour.parameter_sampling.values() for path in ranges),
+    }
     changes = {}
     for path in (patch.path for patch in patches if patch.path in uncertain):
         # The results for two values give the factor and the offset, and are equal for an absolute change.

@@ -48,9 +48,9 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
     def find_source(group: str, path: str) -> str:
         if path.startswith(SURVEY_PATH_PREFIX):
             return gettext_noop("the 95% confidence interval of your survey")
-        written = group if group in loaded.behaviour.worlds else PERSUASION
-        default = NO_SOURCE if path in loaded.behaviour.worlds.get(written, {}) else "assumption"
-        return comments.get(format_loc(("worlds", written, path)), default)
+        written = group if group in loaded.behaviour.parameter_sampling else PERSUASION
+        default = NO_SOURCE if path in loaded.behaviour.parameter_sampling.get(written, {}) else "assumption"
+        return comments.get(format_loc(("parameter_sampling", written, path)), default)
 
     return tuple(
         SampledParameter(
@@ -94,4 +94,6 @@ def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
     if isinstance(subject, Scenario) and subject.baseline_option.market is not None:
         return {path for parameter in list_drawn_parameters(subject) for path in parameter.ranges}
     behaviour = (subject.behaviour if isinstance(subject, Scenario) else subject).behaviour
-    return {path for ranges in behaviour.worlds.values() for path in ranges} - set(behaviour.known)
+    return {path for ranges in behaviour.parameter_sampling.values() for path in ranges} - set(
+        behaviour.known
+    )

@@ -29,7 +29,7 @@ def can_enter(option: Option, name: str) -> bool:
     programmes = market.programmes.values()
     is_used = {
         "new_customers": option.new_customers > 0,
-        "referral": any(each.referral for each in programmes),
+        "referral": any(each.referral_conversion_rate for each in programmes),
         "win_back": any(each.win_back and each.after_months for each in programmes),
     }
     maps = [each for branch in market.banks[OURS].branches for each in (branch.journey, branch.usual) if each]
@@ -78,7 +78,7 @@ def _suggest_initial_share(form: CustomerState, baseline: Option, market: Market
     )
     if form.has_cause:
         return hint
-    rules = baseline.behaviour.leaving
+    rules = baseline.behaviour.churn
     usual = -math.expm1(-compute_annual_hazard(rules))
     churn = fmean(market.churn_per_year.get(name, usual) for name in form.segments or market.segments)
     switching = compute_switching_hazard(churn if form.churn_per_year is None else form.churn_per_year, rules)

@@ -58,7 +58,7 @@ def load_variants(
             continue
         # The variant's name comes first, so that it also begins the name of the variant's folder.
         title = f"{name}: {base.name}"
-        scenario = replace(scenario, name=title, resolved={**scenario.resolved, "scenario": title})
+        scenario = replace(scenario, name=title, settings={**scenario.settings, "scenario": title})
         written, files = _resolve_variant(document, name, patches, map_folder, f"variant-{number}")
         variants.append(Variant(name, scenario, written, files))
     if problems:

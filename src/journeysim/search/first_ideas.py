@@ -74,7 +74,7 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
     }.items():
         options[claim_unique_name(title, {*options})] = {"set": changes}
     resolved = {
-        **scenario.resolved,
+        **scenario.settings,
         "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
         "description": join_sentences(idea.reason for idea in ideas),

@@ -277,11 +277,11 @@ def _describe_invisible_change(journey: Journey, other: Journey) -> str:
     """
     for name, point in journey.touchpoints.items():
         there, shown = other.touchpoints[name], translate_name(name).replace("_", " ")
-        if point.fails != there.fails:
-            return " · " + _(_FAILURE_LABEL).format(touchpoint=shown, share=f"{point.fails:.0%}")
+        if point.failure_rate != there.failure_rate:
+            return " · " + _(_FAILURE_LABEL).format(touchpoint=shown, share=f"{point.failure_rate:.0%}")
         for segment, need in product(journey.segments, journey.needs):
-            minutes = point.service.mean_min(segment, need)
-            if minutes != there.service.mean_min(segment, need):
+            minutes = point.service_time.mean_min(segment, need)
+            if minutes != there.service_time.mean_min(segment, need):
                 return " · " + _(_DURATION_LABEL).format(touchpoint=shown, n=f"{minutes:.2g}")
     return ""
 

@@ -211,7 +211,7 @@ class LessonFile(StrictModel):
         description='A market, which adds the screen "A year later".',
         examples=[{"customers": 12000, "months": 12}],
     )
-    worlds: SamplingMethod = Field(
+    parameter_sampling: SamplingMethod = Field(
         "spread",
         description="As in a scenario. With `none`, the page says that the assumptions are taken as exact.",
         examples=["none"],

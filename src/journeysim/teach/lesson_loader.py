@@ -49,9 +49,9 @@ YEAR_METRICS = ("customers_end", "told_bad", "lost")
 """Metrics of a simulated year: final number of customers, people told a bad story, customers lost."""
 
 _SIDES = {"today": TODAY, "changed": CHANGED}
-_NO_BAD_STORIES_PATCHES = {"behaviour.telling.told_bad": 0, "behaviour.complaints.media_reach": 0}
+_NO_BAD_STORIES_PATCHES = {"behaviour.word_of_mouth.told_bad": 0, "behaviour.complaints.media_reach": 0}
 _DAY_KEYS = ("journey", "behaviour", "seed")
-_YEAR_KEYS = ("journey", "behaviour", "market", "worlds")
+_YEAR_KEYS = ("journey", "behaviour", "market", "parameter_sampling")
 """Keys that a lesson passes to its year's scenario. The lesson's seed selects only the day shown."""
 TEXT_KEYS = ("reveal", "typical", "year", "say")
 """Keys whose texts can contain placeholders for simulated numbers."""

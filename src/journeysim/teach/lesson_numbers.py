@@ -112,8 +112,8 @@ class LessonBranch:
 
 def make_lesson_branch(lesson: Lesson, option: Option) -> LessonBranch:
     """Return a key for caching the simulated days of one branch in a training lesson."""
-    written = {key: lesson.day.resolved.get(key) for key in ("journey", "set", "behaviour", "first_day")}
-    option_document = lesson.day.resolved["options"].get(option.name)
+    written = {key: lesson.day.settings.get(key) for key in ("journey", "set", "behaviour", "start_date")}
+    option_document = lesson.day.settings["options"].get(option.name)
     return LessonBranch(json.dumps([written, option_document]), option)
 
 

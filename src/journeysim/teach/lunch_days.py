@@ -38,7 +38,14 @@ MAX_PLAYERS = 60
 """Maximum size of the audience."""
 _AUDIENCE_SIZES = np.arange(8, MAX_PLAYERS + 1)
 """The audience sizes for which the game's days are selected."""
-_REPLACED_ARRIVAL_KEYS = ("counts", "from_log", "scale", "visit_frequency", "day_factor", "day_of_week")
+_REPLACED_ARRIVAL_KEYS = (
+    "counts",
+    "from_log",
+    "volume_factor",
+    "visit_frequency",
+    "day_factor",
+    "day_of_week",
+)
 
 
 @dataclass(frozen=True)

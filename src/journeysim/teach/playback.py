@@ -89,7 +89,7 @@ def simulate_aftermath(
         luck_address=arrivals.draw_id,
     )
     temper = update_satisfaction(_make_newcomer_state(size), visits, behaviour, np.ones(1), streams)
-    stories = sample_stories(visits, behaviour.telling, streams)
+    stories = sample_stories(visits, behaviour.word_of_mouth, streams)
     told_bad = np.zeros(size, dtype=np.int64)
     told_bad[stories.visit] = np.where(stories.sign < 0, stories.audience_size, 0)
     is_answered = (temper == VisitReaction.COMPLAINS) & (behaviour.complaints.recovery == "fast")
@@ -148,7 +148,7 @@ class PlaybackDay:
     # visit scores; a customer whose complaint is answered at once counts as satisfied
     scores: VisitScores
     aftermath: VisitAftermath  # complaints and word of mouth
-    attentive: FloatArray  # probability of an attentive encounter, by staff group
+    attentive_share: FloatArray  # probability of an attentive encounter, by staff group
     breaks: tuple[tuple[Span, ...], ...]  # breaks by staff group, in minutes after midnight
 
     @cached_property
@@ -233,7 +233,7 @@ def simulate_playback_day(journey: Journey, behaviour: Behaviour, day: OpenDay, 
         for group in journey.staff.values()
         if hours
     )
-    return PlaybackDay(batch, replace(scores, score=score), aftermath, experience.attentive[1:], breaks)
+    return PlaybackDay(batch, replace(scores, score=score), aftermath, experience.attentive_share[1:], breaks)
 
 
 FAULT_PARTIES = ("bank", "customer", "nobody")
@@ -396,7 +396,7 @@ def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
             "on_duty": on_duty,
             "machine": machine,
             "at_lunch": np.array(at_lunch, dtype=np.int64),
-            "attentive": np.rint(100 * day.attentive[group]).astype(np.int64),
+            "attentive": np.rint(100 * day.attentive_share[group]).astype(np.int64),
         },
     }
 
@@ -460,7 +460,7 @@ def choose_followed_customer(
     if not could_be_followed.any():
         return None
     well, badly = well[could_be_followed], badly[could_be_followed]
-    is_alike = today.attentive == changed.attentive
+    is_alike = today.attentive_share == changed.attentive_share
     ignored = _find_ignored_visits(better, is_alike)[well] | _find_ignored_visits(worse, is_alike)[badly]
     at_machine = _find_machine_visits(better)[well] | _find_machine_visits(worse)[badly]
     stops = _count_steps(better)[well] + _count_steps(worse)[badly]

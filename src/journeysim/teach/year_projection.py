@@ -117,20 +117,20 @@ def compute_year_id(scenario: Scenario, *details: object) -> str:
 
     ``details`` are any further inputs, such as the names of the compared options.
     """
-    return compute_run_id({**scenario.resolved, "lesson": [scenario.size, *details]}, scenario.files)
+    return compute_run_id({**scenario.settings, "lesson": [scenario.size, *details]}, scenario.files)
 
 
 def _compute_batch_id(lesson: Lesson) -> str:
     """Return a hash that is equal for lessons that can be simulated together."""
     year = lesson.year
     assert year is not None
-    options = year.resolved["options"]
+    options = year.settings["options"]
     paths = [path for option in options.values() for key in ("set", "remove") for path in option.get(key, ())]
     # A stopping rule depends on all options, and an option that adds a bank adds it to the baseline too.
     if year.stop_rule is not None or any(path.startswith("market") for path in paths):
         return compute_year_id(year)
-    shared = {**year.resolved, "options": options[year.baseline]}
-    return compute_year_id(replace(year, resolved=shared))
+    shared = {**year.settings, "options": options[year.baseline]}
+    return compute_year_id(replace(year, settings=shared))
 
 
 def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
@@ -149,7 +149,7 @@ def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, s
         assert lesson.year is not None
         assert lesson.year_sides is not None
         names = {option.name: option.name for option in lesson.year.options}
-        if lesson.year.resolved != first.resolved:
+        if lesson.year.settings != first.settings:
             for option in lesson.year.options:
                 if option.name != first.baseline:
                     names[option.name] = name = f"{option.name} {number}"
@@ -172,7 +172,7 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
     differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
     gains = GainDistribution(
         (get_samples(result, right, "customers_end") - get_samples(result, left, "customers_end")).values,
-        sampling=result.scenario.worlds,
+        sampling=result.scenario.parameter_sampling,
     )
     has_range = gains.sample_count >= MIN_SAMPLES_FOR_PERCENTILES
     today = next(option for option in result.options if option.name == result.scenario.baseline)

@@ -158,7 +158,7 @@ def _list_changed_months(lesson: Lesson) -> tuple[int, ...]:
     period = None if market is None else market.banks[0].branches[0].period
     if market is None or period is None:
         return ()
-    begins = [add_months(market.first_day, month) for month in range(market.months + 1)]
+    begins = [add_months(market.start_date, month) for month in range(market.months + 1)]
     return tuple(
         month
         for month, (first, after) in enumerate(pairwise(begins), start=1)

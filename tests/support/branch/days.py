@@ -54,7 +54,7 @@ def one_queue(**changes: Any) -> dict[str, Any]:
         "staff": {"tellers": {"count": 2, "serves": ["line"]}},
         "queues": {"line": {}},
         "touchpoints": {
-            "counter": {"stage": "T", "queue": "line", "service": {"exponential": {"mean": "3 min"}}}
+            "counter": {"stage": "T", "queue": "line", "service_time": {"exponential": {"mean": "3 min"}}}
         },
     }
     return changed(data, {path.replace("__", "."): value for path, value in changes.items()})
@@ -109,7 +109,7 @@ BUSY: dict[str, Any] = {
         "door": {
             "stage": "Arrive",
             "queue": "door_line",
-            "service": {"triangular": {"low": "10 s", "mode": "20 s", "high": "60 s"}},
+            "service_time": {"triangular": {"low": "10 s", "mode": "20 s", "high": "60 s"}},
             "next": [
                 {"to": {"machine": 0.8, "counter": 0.2}, "when": {"need": "cash"}},
                 {"to": "counter"},
@@ -118,8 +118,8 @@ BUSY: dict[str, Any] = {
         "machine": {
             "stage": "Transact",
             "queue": "machine_line",
-            "service": {"lognormal": {"mean": "3 min", "cv": 0.6}},
-            "fails": 0.1,
+            "service_time": {"lognormal": {"mean": "3 min", "cv": 0.6}},
+            "failure_rate": 0.1,
             "if_failed": "counter",
             "if_balked": "counter",
             "if_rejected": "counter",
@@ -127,13 +127,13 @@ BUSY: dict[str, Any] = {
         "counter": {
             "stage": "Transact",
             "queue": "counter_line",
-            "service": {
+            "service_time": {
                 "by_need": {
                     "cash": {"gamma": {"mean": "3 min", "cv": 0.7}},
                     "other": {"gamma": {"mean": "5 min", "cv": 0.7}},
                 }
             },
-            "fails": 0.05,
+            "failure_rate": 0.05,
             "if_failed": "counter",
             "next": [
                 {"to": "advice", "when": {"need": "advice"}, "probability": 0.6},
@@ -145,10 +145,10 @@ BUSY: dict[str, Any] = {
         "advice": {
             "stage": "Advise",
             "queue": "advice_line",
-            "service": {"erlang": {"mean": "12 min", "k": 3}},
+            "service_time": {"erlang": {"mean": "12 min", "k": 3}},
             "next": [{"to": {"counter": 0.2, "leave": 0.8}}],
         },
-        "form": {"stage": "Leave", "service": {"uniform": {"low": "1 min", "high": "3 min"}}},
+        "form": {"stage": "Leave", "service_time": {"uniform": {"low": "1 min", "high": "3 min"}}},
     },
 }
 """A map that uses every basic feature and is busy enough to exercise all of them."""
@@ -172,7 +172,7 @@ EVERYTHING: dict[str, Any] = changed(
             "stage": "Transact",
             "lane": "back",
             "queue": "back_line",
-            "service": {"exponential": {"mean": "1 min"}},
+            "service_time": {"exponential": {"mean": "1 min"}},
             "next": [{"to": "form", "probability": 0.5}, {"to": "leave"}],
         },
         "touchpoints.advice.queue": "advice_lines",
@@ -282,7 +282,7 @@ def _in_whole_minutes(plan: BranchPlan) -> BranchPlan:
         return tuple(None if one is None else _whole_minutes(one.mean_min()) for one in by_class)
 
     points = [
-        replace(p, service=each(p.service), wrap_up=each(p.wrap_up), patience=each(p.patience))
+        replace(p, service_time=each(p.service_time), wrap_up=each(p.wrap_up), patience=each(p.patience))
         for p in plan.touchpoint_plans
     ]
     return replace(plan, touchpoint_plans=tuple(points), acceptable_wait=each(plan.acceptable_wait))

@@ -87,7 +87,7 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
             "close": format_time(OPENING + length),
             "at_close": choose("serve", "leave"),
         },
-        "arrivals": {"per_hour": steps(10, 40, 90), "scale": choose(1.0, 1.0, 0.5)},
+        "arrivals": {"per_hour": steps(10, 40, 90), "volume_factor": choose(1.0, 1.0, 0.5)},
         "segments": {},
         "needs": {},
         "staff": {},
@@ -132,13 +132,13 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
         }
     for i, name in enumerate(points):
         later = [*points[i + 1 :], "leave"]
-        point: dict[str, Any] = {"stage": "Any", "service": duration()}
+        point: dict[str, Any] = {"stage": "Any", "service_time": duration()}
         if choose(True, True, True, False):
             point["queue"] = choose(*queues)
-        for key in ("if_balked", "if_reneged", "if_rejected"):
+        for key in ("if_balked", "if_abandoned", "if_rejected"):
             point[key] = choose("leave", *later)
         if choose(True, False):
-            point["fails"] = choose(0.1, 0.3)
+            point["failure_rate"] = choose(0.1, 0.3)
             point["if_failed"] = choose("leave", *points)
         rules: list[dict[str, Any]] = []
         for _ in range(draw(st.integers(0, 2))):

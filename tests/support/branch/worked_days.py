@@ -38,7 +38,7 @@ def counter(**changes: Any) -> dict[str, Any]:
         "arrivals": {"per_hour": 1},
         "staff": {"tellers": {"count": 1, "serves": ["line"]}},
         "queues": {"line": {}},
-        "touchpoints": {"counter": {"stage": "T", "queue": "line", "service": {"constant": "5 min"}}},
+        "touchpoints": {"counter": {"stage": "T", "queue": "line", "service_time": {"constant": "5 min"}}},
     }
     return changed(data, {path.replace("__", "."): value for path, value in changes.items()})
 
@@ -48,7 +48,7 @@ def with_desk(data: dict[str, Any], **changes: Any) -> dict[str, Any]:
     more = {
         "staff.clerks": {"count": 1, "serves": ["desk_line"]},
         "queues.desk_line": {},
-        "touchpoints.desk": {"stage": "T", "queue": "desk_line", "service": {"constant": "3 min"}},
+        "touchpoints.desk": {"stage": "T", "queue": "desk_line", "service_time": {"constant": "3 min"}},
         "touchpoints.counter.next": [{"to": "desk"}],
     }
     return changed(data, more | {path.replace("__", "."): value for path, value in changes.items()})

@@ -90,7 +90,7 @@ def simulate_town(
     document = {
         "scenario": "Claims",
         "journey": journey,
-        "first_day": "2027-01-04",
+        "start_date": "2027-01-04",
         "replications": replications,
         "seed": 7,
         "market": market,

@@ -27,6 +27,8 @@ def fit_first_years(cohort: str) -> CustomerFit:
 
 def predict_retention(cohort: str) -> FloatArray:
     """Return the percentage that remains after 0 to 12 years, according to `fit_first_years`."""
-    rules = load_behaviour(dict(fit_first_years(cohort))).behaviour.leaving
-    curve = TenureCurve.from_rules(rules).solve_level(lambda curve: curve.annual_churn, float(rules.per_year))
+    rules = load_behaviour(dict(fit_first_years(cohort))).behaviour.churn
+    curve = TenureCurve.from_rules(rules).solve_level(
+        lambda curve: curve.annual_churn, float(rules.annual_rate)
+    )
     return 100 * np.exp(curve.log_survival(12 * np.arange(len(RETAINED_PERCENT[cohort]))))

@@ -43,7 +43,7 @@ def simulate_reference_market(
     ----------
     pools, share : the visit pool and population share of each segment.
     """
-    leaving, random = RULES.leaving, np.random.default_rng(seed)
+    leaving, random = RULES.churn, np.random.default_rng(seed)
     ties = ring_of_ties(people, random)
     segment = random.choice(len(pools), people, p=share)
     bank = random.choice(3, people, p=SHARES)

@@ -45,7 +45,7 @@ SMALL: dict[str, Any] = {
         "day_of_week": dict.fromkeys(("wed", "thu", "fri", "sat", "sun"), 0),
     },
     "staff": {
-        "tellers": {"count": 2, "serves": ["line"], "cost_per_hour": 60, "attentive": 0.7},
+        "tellers": {"count": 2, "serves": ["line"], "cost_per_hour": 60, "attentive_share": 0.7},
         "machines": {"count": 1, "serves": ["machine_line"], "kind": "machine"},
     },
     "queues": {"line": {"discipline": "priority"}, "machine_line": {"patience": "none"}},
@@ -53,16 +53,16 @@ SMALL: dict[str, Any] = {
         "counter": {
             "stage": "Transact",
             "queue": "line",
-            "service": {"gamma": {"mean": "5 min", "cv": 0.7}},
+            "service_time": {"gamma": {"mean": "5 min", "cv": 0.7}},
             "moment_of_truth": True,
             "next": [{"to": "machine", "when": {"need": "cash"}, "probability": 0.4}, {"to": "leave"}],
         },
         "machine": {
             "stage": "Transact",
             "queue": "machine_line",
-            "service": {"exponential": {"mean": "1 min"}},
+            "service_time": {"exponential": {"mean": "1 min"}},
             "reason": "product",
-            "fails": 0.05,
+            "failure_rate": 0.05,
         },
     },
 }
@@ -71,7 +71,7 @@ SMALL: dict[str, Any] = {
 MARKET: dict[str, Any] = {
     "customers": 300,
     "months": 3,
-    "burn_in_months": 1,
+    "warm_up_months": 1,
     "network": {"small_world": {"ties": 8, "rewire": 0.25}},
     "rivals": {"Rival A": {"share": 0.4}, "Rival B": {"share": 0.25, "score": {"mean": 0.1, "sd": 0.5}}},
 }
@@ -162,7 +162,7 @@ def make_move_model(
         tuple(map(str, range(count))), np.ones(count), np.ones(count, bool), np.zeros(count)
     )
     usual = usual or ChurnCalibration(np.zeros(count), np.ones((count, segments)))
-    leaving, choosing = leaving or behaviour_with().leaving, choosing or behaviour_with().choosing
+    leaving, choosing = leaving or behaviour_with().churn, choosing or behaviour_with().choosing
     constants = np.zeros((count, segments)) if constants is None else constants
     return ChurnChoiceModel(
         state,
@@ -191,7 +191,7 @@ def sample_choices(
         "other_relationships": 1e6 * (not newcomers),
         "rival": 0.0,
     }
-    leaving = behaviour_with().leaving.model_copy(update=certain)
+    leaving = behaviour_with().churn.model_copy(update=certain)
     model = make_move_model(state, banks=banks, leaving=leaving, choosing=rules, constants=constants)
     moves = model.sample_churn_and_choice(0, streams, DrawCache()).moves
     assert moves.person.size == state.people

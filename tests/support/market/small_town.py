@@ -19,7 +19,11 @@ BRANCH = {
     "staff": {"tellers": {"count": 1, "serves": ["line"]}},
     "queues": {"line": {}},
     "touchpoints": {
-        "counter": {"stage": "Transact", "queue": "line", "service": {"gamma": {"mean": "9 min", "cv": 0.7}}}
+        "counter": {
+            "stage": "Transact",
+            "queue": "line",
+            "service_time": {"gamma": {"mean": "9 min", "cv": 0.7}},
+        }
     },
 }
 VIDEO = {"market.events.Video": {"date": "2027-01-10", "story": "bad", "reach": 5, "retold": 0.5}}
@@ -27,13 +31,13 @@ VIDEO = {"market.events.Video": {"date": "2027-01-10", "story": "bad", "reach": 
 
 def town(options=None, *, replications=1, settings=None, **market):
     """Return a scenario of three months, by default with 140 customers among 400 people."""
-    market = {"customers": 140, "months": 3, "burn_in_months": 2} | market
+    market = {"customers": 140, "months": 3, "warm_up_months": 2} | market
     return journeysim.what_if(
         journeysim.load_journey(BRANCH),
         options or {"Today": {}},
         market={key: value for key, value in market.items() if value is not None},
         replications=replications,
-        **{"first_day": "2027-01-01", "worlds": "none", **(settings or {})},
+        **{"start_date": "2027-01-01", "parameter_sampling": "none", **(settings or {})},
     )
 
 

@@ -12,10 +12,10 @@ from tests.support.market.small_town import simulate, town
 PEOPLE = 4000
 MONTHS = 36
 QUIET = {
-    "behaviour.telling.probability": 0,
-    "behaviour.telling.relay": 0,
+    "behaviour.word_of_mouth.probability": 0,
+    "behaviour.word_of_mouth.relay": 0,
     "behaviour.complaints.media_reach": 0,
-    "behaviour.telling.dispersion": 1000,  # Poisson audiences, as Reed and Frost assume
+    "behaviour.word_of_mouth.dispersion": 1000,  # Poisson audiences, as Reed and Frost assume
 }
 
 
@@ -26,10 +26,10 @@ def reach_by_month(word_of_mouth, *, audience, retold, replications, network="no
     """
     scenario = town(
         replications=replications,
-        settings={"set": QUIET | {"behaviour.telling.told_bad": audience}},
+        settings={"set": QUIET | {"behaviour.word_of_mouth.told_bad": audience}},
         customers=round(0.35 * PEOPLE),
         months=MONTHS,
-        burn_in_months=1,
+        warm_up_months=1,
         network=network,
         word_of_mouth=word_of_mouth,
         events={"Video": {"date": "2027-01-01", "story": "bad", "reach": PEOPLE // 50, "retold": retold}},

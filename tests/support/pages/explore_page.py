@@ -24,9 +24,9 @@ staff:
   kiosks: {kind: machine, count: 1, serves: [kiosk line]}
 queues: {line: {}, desk line: {}, kiosk line: {}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
-  desk: {stage: Advise, queue: desk line, service: {gamma: {mean: 8 min, cv: 0.5}}}
-  kiosk: {stage: Transact, queue: kiosk line, service: {constant: 2 min}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
+  desk: {stage: Advise, queue: desk line, service_time: {gamma: {mean: 8 min, cv: 0.5}}}
+  kiosk: {stage: Transact, queue: kiosk line, service_time: {constant: 2 min}}
 """
 """A branch that opens for two hours a week, so that a simulated year is cheap."""
 
@@ -38,7 +38,7 @@ needs: {repair: {share: 1, start: bench}}
 arrivals: {population: {count: 5, back_after: {exponential: {mean: 40 min}}}}
 staff: {mechanics: {count: 1, serves: [line]}}
 queues: {line: {}}
-touchpoints: {bench: {stage: Repair, queue: line, service: {exponential: {mean: 10 min}}}}
+touchpoints: {bench: {stage: Repair, queue: line, service_time: {exponential: {mean: 10 min}}}}
 """
 """A map with a finite population, which cannot have a market."""
 
@@ -55,15 +55,15 @@ touchpoints:
   apply:
     stage: Apply
     queue: desk
-    service: {constant: 2 min}
+    service_time: {constant: 2 min}
     next: [{to: interview, after: 10 working days, patience: {exponential: {mean: 60 days}}}]
-  interview: {stage: Apply, queue: desk, service: {constant: 2 min}, next: [{to: check}]}
+  interview: {stage: Apply, queue: desk, service_time: {constant: 2 min}, next: [{to: check}]}
   check:
     stage: Check
     lane: back
     without_customer: true
     queue: files
-    service: {constant: 35 min}
+    service_time: {constant: 35 min}
     next: [{to: leave, outcome: granted}]
 """
 """A journey of two visits, whose files are too much work for one checker."""

@@ -42,7 +42,7 @@ WALK = make_journey(
         **one_queue(),
         "needs": {"one": {"share": 0.5, "start": POINTS[0]}, "two": {"share": 0.5, "start": POINTS[3]}},
         "touchpoints": {
-            point: {"stage": "T", "service": {"constant": "1 min"}, "next": [{"to": after}]}
+            point: {"stage": "T", "service_time": {"constant": "1 min"}, "next": [{"to": after}]}
             for point, after in zip(POINTS, (*POINTS[1:3], "leave", *POINTS[4:], "leave"), strict=True)
         },
     }
@@ -131,7 +131,9 @@ def make_metrics(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame
     )
 
 
-def make_sensitivity(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers.count")) -> pl.DataFrame:
+def make_sensitivity(
+    parameters: Sequence[str] = ("arrivals.volume_factor", "staff.tellers.count"),
+) -> pl.DataFrame:
     """Build the input of `tornado`, with each parameter's effect smaller than the previous one."""
     moves = [
         (

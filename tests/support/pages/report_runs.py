@@ -32,7 +32,7 @@ days: 1
 replications: 8
 grid:
   staff.tellers.count: [2, 3, 4, 5, 6, 7]
-  arrivals.scale: [0.8, 0.9, 1.0, 1.1, 1.2, 1.3]
+  arrivals.volume_factor: [0.8, 0.9, 1.0, 1.1, 1.2, 1.3]
 """
 
 MARKET = """\
@@ -40,8 +40,8 @@ scenario: Small market
 journey: map.yaml
 seed: 3
 replications: 3
-market: {customers: 120, months: 5, burn_in_months: 1}
-behaviour: {preset: rules-of-thumb, set: {telling.told_bad: 12}}
+market: {customers: 120, months: 5, warm_up_months: 1}
+behaviour: {preset: rules-of-thumb, set: {word_of_mouth.told_bad: 12}}
 options:
   Today: {}
   One more teller: {set: {staff.tellers.count: 3}}
@@ -55,7 +55,7 @@ journey: map.yaml
 market:
   customers: 240
   months: 1
-  burn_in_months: 1
+  warm_up_months: 1
   branches:
     Centre: {journey: map.yaml, customers: 160}
     Harbour: {journey: map.yaml, customers: 80}
@@ -90,7 +90,8 @@ def grid_run() -> Run:
 def hundreds_run() -> Run:
     """Run a grid of 240 options, too many to display."""
     scales = ", ".join(f"{0.5 + number / 100:.2f}" for number in range(120))
-    text = f"days: 1\nreplications: 2\ngrid: {{arrivals.scale: [{scales}], staff.tellers.count: [3, 4]}}\n"
+    grid = f"{{arrivals.volume_factor: [{scales}], staff.tellers.count: [3, 4]}}"
+    text = f"days: 1\nreplications: 2\ngrid: {grid}\n"
     return run(parse_scenario(small_scenario(text), "s.yaml"), jobs=1, steps=False)
 
 

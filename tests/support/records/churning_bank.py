@@ -36,7 +36,7 @@ MAP = {
         "counter": {
             "stage": "Transact",
             "queue": "line",
-            "service": {"gamma": {"mean": "5.5 min", "cv": 0.7}},
+            "service_time": {"gamma": {"mean": "5.5 min", "cv": 0.7}},
         }
     },
 }

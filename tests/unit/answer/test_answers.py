@@ -12,7 +12,7 @@ from journeysim.scenario.resolved import to_yaml
 OPTIONS = {
     "Today": {},
     "Third teller": {"set": {"staff.tellers.count": 3}},
-    "Free training": {"set": {"staff.tellers.attentive": 1}},
+    "Free training": {"set": {"staff.tellers.attentive_share": 1}},
     "Double pay": {"set": {"staff.tellers.cost_per_hour": 1000}},
 }
 
@@ -20,7 +20,7 @@ OPTIONS = {
 @pytest.fixture
 def scenario(tmp_path):
     path = tmp_path / "small.yaml"
-    market = {"customers": 300, "months": 3, "burn_in_months": 3}
+    market = {"customers": 300, "months": 3, "warm_up_months": 3}
     path.write_text(to_yaml({"scenario": "Small", "journey": SMALL, "market": market, "options": OPTIONS}))
     return path
 

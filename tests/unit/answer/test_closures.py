@@ -15,7 +15,7 @@ MONDAYS = {"hours.mon": "closed"}
 def card():
     options = {"Today": {}, "August": {"set": AUGUST}, "Mondays": {"set": MONDAYS}}
     plan = {"hours": {"mon-tue": "09:00-11:00"}}
-    scenario = make_scenario(options, {"months": 12, "customers": 200}, plan=plan, first_day="2027-01-04")
+    scenario = make_scenario(options, {"months": 12, "customers": 200}, plan=plan, start_date="2027-01-04")
     return Scorecard(run(scenario, replications=2, out=None, jobs=1))
 
 

@@ -29,7 +29,7 @@ def suggest_cost_line(option: dict[str, Any], market: dict[str, Any] | None = No
         ({"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}, 12),
         ({"hours": {"every day": "09:00-11:00", "tue": "09:00-09:30, 10:30-11:00"}}, 52),
         ({"hours": {"every day": "09:00-11:00", "tue": "closed"}}, 104),
-        ({"arrivals.scale": 0}, 210),
+        ({"arrivals.volume_factor": 0}, 210),
     ],
 )
 def test_suggested_cost_covers_every_closed_hour(
@@ -50,7 +50,7 @@ def test_suggested_cost_includes_existing_option_cost():
 @pytest.mark.slow
 def test_staff_moved_to_another_branch_are_paid_there():
     branches = {"branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
-    closed = {"branches.Station.arrivals.scale": 0}
+    closed = {"branches.Station.arrivals.volume_factor": 0}
     assert suggest_cost_line({"set": closed}, branches) == f"cost_per_year: {210 * 2 * 60}"
     assert (
         suggest_cost_line({"set": closed | {"branches.Centre.staff.tellers.count": 3}}, branches)
@@ -92,7 +92,7 @@ def test_one_off_closure_suggests_a_one_off_cost():
 def test_suggested_line_restores_the_baseline_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}
-    found = run(make_scenario(options, {"months": 12}, worlds="none"), jobs=1, steps=False)
+    found = run(make_scenario(options, {"months": 12}, parameter_sampling="none"), jobs=1, steps=False)
     said = " ".join(recommend_option(found).sentences)
     assert "Closed: the cost assumes that staff are not paid while the branch is closed." in said
     assert "add cost_per_year: 12480 to this option" in said

@@ -81,14 +81,16 @@ def test_harmful_event_is_not_headed_as_a_recommendation():
 
 
 def test_decision_lists_what_each_option_changes():
-    options = PLAN + "  Other: {set: {staff.tellers.attentive: 1}}\n"
+    options = PLAN + "  Other: {set: {staff.tellers.attentive_share: 1}}\n"
     assessments = decide_on({}, options).options
     assert assessments["Plan"].changes == (Finding.of("fewer_staff", group="tellers", today=3, value=2),)
-    assert assessments["Other"].changes == (Finding.of("setting", key="staff.tellers.attentive", value=1),)
+    assert assessments["Other"].changes == (
+        Finding.of("setting", key="staff.tellers.attentive_share", value=1),
+    )
 
 
 STAFF = Finding.of("fewer_staff", group=Key("tellers"), today=4, value=3)
-SETTING = Finding.of("setting", key="touchpoints.app.fails", value=0.01)
+SETTING = Finding.of("setting", key="touchpoints.app.failure_rate", value=0.01)
 
 
 @pytest.mark.parametrize(

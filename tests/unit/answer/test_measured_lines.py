@@ -14,7 +14,7 @@ from journeysim.branch import compare_with_measurements
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.units import format_duration
 
-SERVICE = "touchpoints.counter.service.gamma.mean"
+SERVICE = "touchpoints.counter.service_time.gamma.mean"
 
 
 def test_wait_gap_is_explained_by_the_wrong_parameter():
@@ -70,7 +70,7 @@ def test_option_can_remove_a_measured_touchpoint():
 set:
   needs.cash.share: 0.5
   needs.loan: {share: 0.5, start: desk}
-  touchpoints.desk: {stage: Advise, queue: desk_line, service: {constant: 5 min}}
+  touchpoints.desk: {stage: Advise, queue: desk_line, service_time: {constant: 5 min}}
   queues.desk_line: {}
   staff.advisers: {count: 1, serves: [desk_line]}
   measured: {desk: {wait: 3 min}}

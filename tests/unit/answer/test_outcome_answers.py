@@ -35,9 +35,10 @@ journey:
     talk:
       stage: Advise
       queue: line
-      service: {gamma: {mean: 30 min, cv: 0.3}}
+      service_time: {gamma: {mean: 30 min, cv: 0.3}}
       next: [{name: drops, to: leave, probability: 0.3DECLINED}, {to: sign, after: 7 days}]
-    sign: {stage: Sign, queue: line, service: {gamma: {mean: 30 min, cv: 0.3}}, next: [{to: leaveSIGNED}]}
+    sign: {stage: Sign, queue: line, service_time: {gamma: {mean: 30 min, cv: 0.3}},
+      next: [{to: leaveSIGNED}]}
 options:
   Today: {}
 """
@@ -48,7 +49,7 @@ FEW_DROP = """\
     cost_once: 39000
     set: {touchpoints.talk.next.drops.probability: 0.1}
 """
-MARKET = "market: {customers: 400, months: 3, burn_in_months: 2}\n"
+MARKET = "market: {customers: 400, months: 3, warm_up_months: 2}\n"
 SINGLE_PROCESS = Execution(jobs=1)
 
 

@@ -141,8 +141,8 @@ def test_training_and_assumptions_are_not_classified_as_published(preset: str) -
     ("behaviour", "beginning"),
     [
         ("evidence", "Behaviour: Evidence. Treat"),
-        ({"set": {"telling.relay": 0.2}}, "Behaviour: Rules of thumb, with changes. Treat"),
-        ({"set": {"telling.relay": 0.1}}, "Behaviour: Rules of thumb. Treat"),
+        ({"set": {"word_of_mouth.relay": 0.2}}, "Behaviour: Rules of thumb, with changes. Treat"),
+        ({"set": {"word_of_mouth.relay": 0.1}}, "Behaviour: Rules of thumb. Treat"),
     ],
 )
 def test_behaviour_is_named_for_saved_scenarios(behaviour, beginning):

@@ -28,13 +28,13 @@ arrivals: {per_hour: 40}
 staff: {tellers: {count: 3, serves: [line], cost_per_hour: 60}}
 queues: {line: {discipline: priority}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
 """
 OPTIONS = {
     "Today": "  Today: {}\n",
     "More": "  More: {set: {staff.tellers.count: 4}}\n",
     "Same": "  Same: {}\n",
-    "Slower": "  Slower: {set: {touchpoints.counter.service: {constant: 5 min}}}\n",
+    "Slower": "  Slower: {set: {touchpoints.counter.service_time: {constant: 5 min}}}\n",
 }
 
 
@@ -388,12 +388,12 @@ def test_saved_run_reports_displacement_by_its_own_results_version(tmp_path):
 
 
 def test_option_values_table():
-    lunch = "{set: {staff.tellers.count: {09:00: 3, 12:00: 4}, arrivals.scale: 1.1}}"
+    lunch = "{set: {staff.tellers.count: {09:00: 3, 12:00: 4}, arrivals.volume_factor: 1.1}}"
     run = make_run(f"  Today: {{}}\n  Five: {{set: {{staff.tellers.count: 5}}}}\n  Lunch: {lunch}\n", {})
     assert run.option_values.rows(named=True) == [
-        {"option": "Today", "staff.tellers.count": "3", "arrivals.scale": 1.0},
-        {"option": "Five", "staff.tellers.count": "5", "arrivals.scale": 1.0},
-        {"option": "Lunch", "staff.tellers.count": '{"09:00": 3, "12:00": 4}', "arrivals.scale": 1.1},
+        {"option": "Today", "staff.tellers.count": "3", "arrivals.volume_factor": 1.0},
+        {"option": "Five", "staff.tellers.count": "5", "arrivals.volume_factor": 1.0},
+        {"option": "Lunch", "staff.tellers.count": '{"09:00": 3, "12:00": 4}', "arrivals.volume_factor": 1.1},
     ]
 
 

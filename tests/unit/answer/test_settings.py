@@ -16,9 +16,9 @@ from journeysim.language import use_language
         ("hours.wed", "closed", "closed on Wed", "周三停业"),
         ("new_customers", 40, "new customers set to 40", "新增客户数 设为 40"),
         ("arrivals", "7 per hour", "arrivals set to 7 per hour", "客流 设为 每小时 7 位"),
-        ("touchpoints.A.service", "-20%", "service time at A down by 20%", "A 的办理时长减少 20%"),
-        ("touchpoints.A.service", "+=2 min", "service time at A up by 2 min", "A 的办理时长增加 2 分钟"),
-        ("touchpoints.A.fails", 0.05, "share that fails at A set to 5%", "A 未办成的比例 设为 5%"),
+        ("touchpoints.A.service_time", "-20%", "service time at A down by 20%", "A 的办理时长减少 20%"),
+        ("touchpoints.A.service_time", "+=2 min", "service time at A up by 2 min", "A 的办理时长增加 2 分钟"),
+        ("touchpoints.A.failure_rate", 0.05, "share that fails at A set to 5%", "A 未办成的比例 设为 5%"),
         (
             "touchpoints.A.next.B C.probability",
             "10%",
@@ -31,7 +31,7 @@ from journeysim.language import use_language
             "delay from A to B set to 2 working days",
             "从 A 到 B 的间隔 设为 2 个工作日",
         ),
-        ("behaviour.leaving.contagion", 0, "behaviour.churn.contagion: 0", "behaviour.churn.contagion: 0"),
+        ("behaviour.churn.contagion", 0, "behaviour.churn.contagion: 0", "behaviour.churn.contagion: 0"),
         ("touchpoints.A.moment_of_truth", True, *["touchpoints.A.moment_of_truth: true"] * 2),
     ],
 )

@@ -17,15 +17,15 @@ MAP = {
     "staff": {"tellers": {"count": 1, "serves": ["line"], "cost_per_hour": 20}},
     "queues": {"line": {}},
     "touchpoints": {
-        "counter": {"stage": "Pay", "queue": "line", "service": {"exponential": {"mean": "5 min"}}}
+        "counter": {"stage": "Pay", "queue": "line", "service_time": {"exponential": {"mean": "5 min"}}}
     },
 }
 CHANGES = {
     "rating_stars": {"market.programmes.Answers": {"stars": 1, "up_to_stars": 2}},
     "complaints": {"behaviour.complaints.complain": 0.3, "behaviour.complaints.grumble": 0.67},
-    "lost": {"market.programmes.Calls": {"churn": 0.5}},
-    "acquired": {"market.programmes.Friends": {"referral": 0.2}},
-    "told_bad": {"behaviour.telling.told_bad": 20},
+    "lost": {"market.programmes.Calls": {"churn_factor": 0.5}},
+    "acquired": {"market.programmes.Friends": {"referral_conversion_rate": 0.2}},
+    "told_bad": {"behaviour.word_of_mouth.told_bad": 20},
     "": {"staff.tellers.count": 2},
 }
 

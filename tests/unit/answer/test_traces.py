@@ -39,7 +39,7 @@ def saved_run(tmp_path_factory):
 @pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed"])
 def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(model):
     video = {"market.events.Video": VIDEO["market.events.Video"] | {"reach": 60}}
-    settings = {"set": {"behaviour.telling.relay": 0.5, **video}}
+    settings = {"set": {"behaviour.word_of_mouth.relay": 0.5, **video}}
     run = simulate(town(network=GRAPH, word_of_mouth={"model": model}, settings=settings), steps=True)
     told = run.stories.drop_nulls("sender")
     heard = run.stories.select(*STORY, sender="recipient", depth=pl.col("depth") + 1, since="month")
@@ -179,7 +179,7 @@ def test_a_market_and_an_existing_replication_are_required(saved_run):
 
 @pytest.mark.slow
 def test_spells_of_a_person_do_not_overlap_and_are_all_at_risk():
-    settings = {"set": {"behaviour.leaving.per_year": 0.9}}
+    settings = {"set": {"behaviour.churn.annual_rate": 0.9}}
     spells = simulate(town(months=12, settings=settings)).customers.sort("person", "joined")
     assert spells["person"].is_duplicated().any()
     assert spells.select(
@@ -196,7 +196,7 @@ def test_kaplan_meier_with_delayed_entry_recovers_a_constant_hazard():
         def churn_hazard(self, customers):
             return np.full(customers.person.size, 0.3)
 
-    settings = {"set": {"behaviour.leaving.died": 0, "behaviour.leaving.moved": 0}}
+    settings = {"set": {"behaviour.churn.died": 0, "behaviour.churn.moved": 0}}
     run = simulate(town(customers=1400, months=12, replications=8, settings=settings), rules=Constant())
     entry, duration, churned = (run.customers[name].to_numpy() for name in ("entry", "duration", "churned"))
     hazards = [

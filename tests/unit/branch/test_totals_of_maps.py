@@ -33,13 +33,13 @@ DEARER = changed(
     SMALL,
     {
         "touchpoints": {
-            "desk": {"stage": "Advise", "queue": "desk_line", "service": {"constant": "2 min"}},
+            "desk": {"stage": "Advise", "queue": "desk_line", "service_time": {"constant": "2 min"}},
             "counter": changed(SMALL, {})["touchpoints"]["counter"]
             | {"next": [{"to": "desk", "probability": 0.5}, {"to": "leave"}]},
         },
         "staff": {
             "advisers": {"count": 1, "serves": ["desk_line"], "cost_per_hour": 100},
-            "tellers": {"count": 3, "serves": ["line"], "cost_per_hour": 90, "attentive": 0.7},
+            "tellers": {"count": 3, "serves": ["line"], "cost_per_hour": 90, "attentive_share": 0.7},
         },
         "queues": {"line": {}, "desk_line": {}},
     },

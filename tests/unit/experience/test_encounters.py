@@ -17,7 +17,9 @@ WORST = {"linear": -0.8, "attractive": 0.0, "must_be": -0.9}
 
 
 def test_quality_is_uniform_within_its_bounds() -> None:
-    scores = build_visits([[Step("counter")]] * 4000, map_changes={"staff.tellers.attentive": 0.7}).scores()
+    scores = build_visits(
+        [[Step("counter")]] * 4000, map_changes={"staff.tellers.attentive_share": 0.7}
+    ).scores()
     quality = (scores.encounter_moment - WORST["linear"]) / (BEST["linear"] - WORST["linear"])
     assert scores.indifferent.mean() == pytest.approx(0.3, abs=0.03)
     for indifferent, low, high in ((False, 0.6, 1.0), (True, 0.05, 0.6)):

@@ -106,7 +106,7 @@ def test_contact_starting_in_the_back_office_has_no_initial_wait() -> None:
 
 def test_touchpoint_without_a_queue_has_no_staff_encounter_by_default() -> None:
     expect(moments(Step("menu"), Step("app")), (None, None), (None, MACHINE))
-    expect(moments(Step("menu"), **{"touchpoints.menu.reason": "staff"}), (None, LINEAR))
+    expect(moments(Step("menu"), **{"touchpoints.menu.blame": "staff"}), (None, LINEAR))
 
 
 def test_wait_for_a_machine_or_back_office_caps_the_encounter() -> None:
@@ -157,7 +157,7 @@ def test_harm_is_the_worst_moment_of_each_cause() -> None:
     assert harm(Step("machine")) == [0, 0.064, 0]
     assert harm(Step("machine", **failed)) == [0, 0.064, 0.8]
     assert harm(Step("counter"), Step("check"), **{"staff.checkers.kind": "machine"}) == [0, 0, 0]
-    assert harm(Step("machine", **failed), **{"touchpoints.machine.reason": "staff"}) == [0, 0.8, 0]
+    assert harm(Step("machine", **failed), **{"touchpoints.machine.blame": "staff"}) == [0, 0.8, 0]
     # Reneging counts as harm from waiting.
     assert harm(Step("counter", 1.0, None, StepOutcome.RENEGED)) == [0.6, 0, 0]
 

@@ -58,7 +58,7 @@ def test_late_callback_caps_the_encounter_and_is_blamed_on_waiting() -> None:
 @pytest.mark.parametrize("conditions", [[], ["seated"]])
 def test_only_the_time_in_a_seat_feels_seated(conditions: list[str]) -> None:
     hall = {"hall": {"queues": ["line"], "seats": 1}}
-    _, scores = score(0, 1, 2, queues__line={"conditions": conditions}, waiting_areas=hall)
+    _, scores = score(0, 1, 2, queues__line={"waiting_conditions": conditions}, waiting_areas=hall)
     seated = RULES.waiting.conditions.seated
     assert scores.wait_moment[1:].tolist() == [perceived_score(4 * seated), perceived_score(3 + 5 * seated)]
 

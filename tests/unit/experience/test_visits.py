@@ -90,7 +90,7 @@ def test_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
         (visit, [*visit[:at], Step("door"), *visit[at:]]) for visit in visits for at in range(len(visit) + 1)
     ]
     without, greeted = (
-        build_visits(list(each), fixed, {"staff.greeters.attentive": 1}).scores(10.0).score
+        build_visits(list(each), fixed, {"staff.greeters.attentive_share": 1}).scores(10.0).score
         for each in zip(*pairs, strict=True)
     )
     assert (greeted >= without).all()

@@ -35,7 +35,7 @@ arrivals: {per_hour: 20}
 staff: {tellers: {count: 2, serves: [line], cost_per_hour: 25}}
 queues: {line: {}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
 """
 WORSE = {"staff.tellers": 1, "visits": -20, "extra_wait": 5}
 

@@ -62,7 +62,8 @@ def test_requests_from_other_sites_are_refused(server, target, headers):
     [
         "staff.tellers=0", "staff.tellers=99", "visits=7", "visits=55", "extra_wait=-5", "visits=10.0",
         "visits=1e1", "visits=010", "visits=%2B10", "visits=%EF%BC%95", "visits=10%0A", "visits=", "visits",
-        "visits=10&visits=20", "staff.nobody=1", "arrivals.scale=2", "model=reviews", "model=", "%FF=1",
+        "visits=10&visits=20", "staff.nobody=1", "arrivals.volume_factor=2", "model=reviews", "model=",
+        "%FF=1",
         "model=none&model=none", "model=none&visits=7", f"visits={'9' * 5000}",
     ],
     ids=lambda query: query[:30],

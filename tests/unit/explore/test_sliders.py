@@ -60,10 +60,10 @@ def test_the_extra_wait_is_added_once_per_visit():
             "desk": {
                 "stage": "Advise",
                 "queue": "desk_line",
-                "service": service,
+                "service_time": service,
                 "next": [{"to": "counter"}],
             },
-            "counter": {"stage": "Transact", "queue": "counter_line", "service": service},
+            "counter": {"stage": "Transact", "queue": "counter_line", "service_time": service},
         },
     }
     explorer = Explorer(journey)

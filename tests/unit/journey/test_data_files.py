@@ -37,7 +37,9 @@ def recorded_map(log: Data | None = None, **more: Any) -> Data:
         "arrivals": {"from_log": LOG if log is None else log},
         "staff": {"tellers": {"count": 2, "serves": ["line"]}},
         "queues": {"line": {}},
-        "touchpoints": {"counter": {"stage": "Transact", "queue": "line", "service": {"constant": "5 min"}}},
+        "touchpoints": {
+            "counter": {"stage": "Transact", "queue": "line", "service_time": {"constant": "5 min"}}
+        },
     }
     return {**data, **more}
 
@@ -57,7 +59,7 @@ def collect_errors(folder: Path, data: Data) -> list[str]:
 def values_map(**empirical: Any) -> Data:
     service = {"empirical": {"file": "values.csv", "column": "secs", "unit": "s", **empirical}}
     shares = {"segments": {"regular": {"share": 1}}, "needs": {"cash": {"share": 1, "start": "counter"}}}
-    points = {"counter": {"stage": "Transact", "queue": "line", "service": service}}
+    points = {"counter": {"stage": "Transact", "queue": "line", "service_time": service}}
     return recorded_map(arrivals={"per_hour": 5}, touchpoints=points, **shares)
 
 
@@ -91,7 +93,7 @@ def test_recorded_service_times_belong_to_touchpoint(tmp_path: Path) -> None:
     assert recorded is not None
     np.testing.assert_equal(recorded.service["counter"], [0.25, np.nan, 0.5])
     # Removing a touchpoint also removes its recorded service times.
-    desk = {"stage": "Transact", "queue": "line", "service": {"constant": "3 min"}}
+    desk = {"stage": "Transact", "queue": "line", "service_time": {"constant": "3 min"}}
     changes = {"touchpoints.desk": desk, "needs.cash.start": "desk", "needs.advice.start": "desk"}
     changed = journey.patched(changes, ["touchpoints.counter"]).arrivals.recorded
     assert changed is not None
@@ -361,11 +363,13 @@ def test_file_sizes_are_limited(tmp_path: Path) -> None:
 
 def test_empirical_values_are_read_from_file(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("x,secs\na,30\nb, 90 \n", encoding="utf-8")
-    service = load(tmp_path, values_map()).touchpoints["counter"].service
+    service = load(tmp_path, values_map()).touchpoints["counter"].service_time
     assert service.params.values_min == pytest.approx((0.5, 1.5))
     assert service.mean_min() == pytest.approx(1)
     pl.DataFrame({"secs": [60, 180]}).write_parquet(tmp_path / "values.parquet")
-    service = load(tmp_path, values_map(file="values.parquet", unit="min")).touchpoints["counter"].service
+    service = (
+        load(tmp_path, values_map(file="values.parquet", unit="min")).touchpoints["counter"].service_time
+    )
     assert service.params.values_min == (60.0, 180.0)
 
 
@@ -383,7 +387,7 @@ def test_numbers_are_parsed_in_common_formats(
     tmp_path: Path, rows: str, minutes: tuple[float, float]
 ) -> None:
     (tmp_path / "values.csv").write_text(f"x{rows[1]}secs\n{rows}", encoding="utf-8")
-    service = load(tmp_path, values_map()).touchpoints["counter"].service
+    service = load(tmp_path, values_map()).touchpoints["counter"].service_time
     assert service.params.values_min == pytest.approx(minutes, abs=1e-6)
 
 

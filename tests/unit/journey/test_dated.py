@@ -35,7 +35,7 @@ def branch(**changes: Any) -> Data:
         "arrivals": {"per_hour": 0, "day_of_week": {"sun": 0}},
         "staff": {"advisers": {"count": 1, "serves": ["line"]}},
         "queues": {"line": {}},
-        "touchpoints": {"desk": {"stage": "Advise", "queue": "line", "service": {"constant": "10 min"}}},
+        "touchpoints": {"desk": {"stage": "Advise", "queue": "line", "service_time": {"constant": "10 min"}}},
     }
     for path, value in changes.items():
         *parents, last = path.split("__")
@@ -199,8 +199,10 @@ def test_appointments_on_dates_missing_from_log_are_ignored(folder: Folder) -> N
 
 def test_appointments_can_be_the_only_arrivals(folder: Folder) -> None:
     folder.write("booked.csv", "slot", "09:15")
-    data = branch(arrivals={"appointments": BOOKED, "scale": 2, "day_cv": 0.5, "day_of_week": {"sun": 0}})
-    expected = ["scale has no effect on appointments, ", "day_cv has no effect on appointments, "]
+    data = branch(
+        arrivals={"appointments": BOOKED, "volume_factor": 2, "day_cv": 0.5, "day_of_week": {"sun": 0}}
+    )
+    expected = ["volume_factor has no effect on appointments, ", "day_cv has no effect on appointments, "]
     assert folder.warnings(data) == expected
     data["arrivals"] = {}
     assert folder.problem(data).found == "neither"
@@ -242,7 +244,7 @@ def test_shares_are_required_unless_files_give_segment_and_need(folder: Folder) 
 def test_touchpoint_is_reachable_through_appointments(folder: Folder) -> None:
     data = branch(arrivals={"per_hour": 1})
     data["needs"] = {"cash": {"share": 1, "start": "desk"}, "loan": {"share": 0, "start": "room"}}
-    data["touchpoints"]["room"] = {"stage": "Advise", "service": {"constant": "10 min"}}
+    data["touchpoints"]["room"] = {"stage": "Advise", "service_time": {"constant": "10 min"}}
     assert folder.warnings(data) == ["no customers reach this touchpoint, because its probability is 0, "]
     folder.write("booked.csv", "slot,what", "09:15,loan")
     data["arrivals"]["appointments"] = {**BOOKED, "need": "what"}

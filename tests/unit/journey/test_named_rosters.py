@@ -29,8 +29,8 @@ staff:
     serves: desk line
 queues: {line: {}, desk line: {}}
 touchpoints:
-  till: {stage: Pay, queue: line, service: {constant: 4 min}}
-  desk: {stage: Advise, queue: desk line, service: {constant: 20 min}}
+  till: {stage: Pay, queue: line, service_time: {constant: 4 min}}
+  desk: {stage: Advise, queue: desk line, service_time: {constant: 20 min}}
 """
 DAYS = "Team,Name," + ",".join(f"2027-02-0{day}" for day in range(1, 6)) + "\n"
 BOTH_TEAMS = """\

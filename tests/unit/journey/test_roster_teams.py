@@ -19,7 +19,7 @@ staff:
   tellers: {{count: {tellers}, serves: [line]}}
   advisers: {{count: {advisers}, serves: [line]}}
 queues: {{line: {{}}}}
-touchpoints: {{counter: {{stage: Serve, queue: line, service: {{constant: 3 min}}}}}}
+touchpoints: {{counter: {{stage: Serve, queue: line, service_time: {{constant: 3 min}}}}}}
 """
 FILE = "{file: roster.csv}"
 MONDAY = date(2027, 3, 1)

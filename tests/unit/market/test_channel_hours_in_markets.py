@@ -12,7 +12,7 @@ from journeysim.market.settings import MarketOption
 APP = {"hours": "00:00-24:00", "out_of_hours_per_hour": 0.5}
 WITH_APP = {
     "needs.loan.start": "tap",
-    "touchpoints.tap": {"stage": "Use", "channel": "app", "service": {"constant": "2 min"}},
+    "touchpoints.tap": {"stage": "Use", "channel": "app", "service_time": {"constant": "2 min"}},
 }
 """Lets a quarter of the small branch's customers use an app, which keeps the branch's hours."""
 DECIDED_LATER = {
@@ -22,7 +22,7 @@ DECIDED_LATER = {
         "stage": "Use",
         "lane": "back",
         "without_customer": True,
-        "service": {"constant": "30 h"},
+        "service_time": {"constant": "30 h"},
         "next": [{"to": "sign"}],
     },
     "touchpoints.sign": {"stage": "Use", "channel": "app", "next": [{"to": "leave", "outcome": "paid"}]},
@@ -115,7 +115,7 @@ def test_the_rivals_customers_use_their_apps_as_often():
 
 def test_visits_per_customer_include_the_channels():
     market = make_scenario(plan=WITH_APP | {"channels": {"app": APP}}).options[0].market
-    assert market.banks[0].branches[0].count_annual_visits(market.first_day) == pytest.approx(52 * (64 + 82))
+    assert market.banks[0].branches[0].count_annual_visits(market.start_date) == pytest.approx(52 * (64 + 82))
 
 
 @pytest.mark.slow

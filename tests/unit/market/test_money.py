@@ -74,7 +74,7 @@ def test_roster_that_ends_with_the_horizon_is_repeated():
 
 def test_double_pay_in_one_month_is_paid_in_that_month():
     dearer = period("2027-02-04", "2027-03-03", staff__tellers__cost_per_hour=120)
-    scenario = make_scenario({"Today": {}, "Double pay": dearer}, {"months": 3}, worlds="none")
+    scenario = make_scenario({"Today": {}, "Double pay": dearer}, {"months": 3}, parameter_sampling="none")
     found: Run = run(scenario, jobs=1, steps=False)
     today, double = (option.metrics for option in found.options)
     paid = (double["staff_cost_per_year"].mean - today["staff_cost_per_year"].mean) / 4
@@ -89,7 +89,7 @@ def test_one_off_cost_is_paid_in_the_starting_month():
         "Display": {"cost_once": 1000},
         "Later": {"cost_once": 1000, "set": {"staff.tellers.cost_per_hour": 60.0}, "period": march},
     }
-    found = run(make_scenario(options, {"months": 3}, worlds="none"), jobs=1, steps=False)
+    found = run(make_scenario(options, {"months": 3}, parameter_sampling="none"), jobs=1, steps=False)
     npv, net, once = (
         [option.metrics[metric].mean for option in found.options]
         for metric in ("worth_3_years", "net_value_per_year", "option_cost_once")

@@ -30,8 +30,8 @@ journey:
   staff: {大堂经理: {count: 1, serves: [门口]}, 柜员: {count: 1, serves: [柜台队, 空队], cost_per_hour: 60}}
   queues: {门口: {}, 柜台队: {}, 空队: {}}
   touchpoints:
-    取号: {stage: 到店, queue: 门口, service: {constant: 30 s}, next: [{to: 柜台}]}
-    柜台: {stage: 办理, queue: 柜台队, service: {gamma: {mean: 4 min, cv: 0.7}}}
+    取号: {stage: 到店, queue: 门口, service_time: {constant: 30 s}, next: [{to: 柜台}]}
+    柜台: {stage: 办理, queue: 柜台队, service_time: {gamma: {mean: 4 min, cv: 0.7}}}
 market: {customers: 500, months: 1}
 replications: 2
 options:

@@ -46,20 +46,20 @@ def branch():
     data["touchpoints"] = {
         "hello": {
             "stage": "In",
-            "service": service,
+            "service_time": service,
             "next": [
                 {"to": "counter", "when": {"segment": "vip"}},
                 {"to": {"machine": 0.5, "counter": 0.5}},
             ],
         },
-        "machine": {"stage": "Do", "service": service, "fails": 0.2, "if_failed": "counter"},
-        "check": {"stage": "Out", "lane": "back", "service": service},
+        "machine": {"stage": "Do", "service_time": service, "failure_rate": 0.2, "if_failed": "counter"},
+        "check": {"stage": "Out", "lane": "back", "service_time": service},
         "counter": {
             "stage": "Do",
             "queue": "line",
-            "service": service,
+            "service_time": service,
             "moment_of_truth": True,
-            "if_reneged": "hello",
+            "if_abandoned": "hello",
             "next": [{"to": "check", "probability": 0.4}, {"to": "leave"}],
         },
     }
@@ -92,7 +92,7 @@ def test_follow_up_contact_counts_within_its_case():
         {"to": "call", "after": "2 days", "probability": 0.5},
         {"to": "leave"},
     ]
-    data["touchpoints"]["call"] = {"stage": "T", "service": {"constant": "1 min"}}
+    data["touchpoints"]["call"] = {"stage": "T", "service_time": {"constant": "1 min"}}
     points, (later,) = compute_planned_flows(make_journey(data))
     assert (later.kind, later.share) == (RouteKind.LATER, pytest.approx(0.5))
     assert points["counter"].per_hundred == pytest.approx(100)
@@ -136,7 +136,7 @@ def test_routes_are_assigned_to_channels():
 
 def test_routes_into_one_touchpoint_do_not_cross():
     data = one_queue()
-    service = {"stage": "T", "service": {"constant": "1 min"}}
+    service = {"stage": "T", "service_time": {"constant": "1 min"}}
     data["touchpoints"] = {
         "counter": {**service, "next": [{"to": {"b": 0.3, "d": 0.7}}]},
         "b": {**service, "next": [{"to": {"c": 0.5, "d": 0.5}}]},

@@ -38,11 +38,11 @@ touchpoints:
   "柜台 <1>":
     stage: "办理: a#b\\nc"
     queue: 队列
-    service: {gamma: {mean: 3 min, cv: 0.7}}
-    fails: 0.2
+    service_time: {gamma: {mean: 3 min, cv: 0.7}}
+    failure_rate: 0.2
     next: [{to: title page, probability: 0.3, after: 1 days}, {to: journey}]
-  title page: {stage: "办理: a#b\\nc\\u0001", reason: staff, service: {constant: 2 min}}
-  journey: {stage: "", reason: staff, service: {constant: 1 min}}
+  title page: {stage: "办理: a#b\\nc\\u0001", reason: staff, service_time: {constant: 2 min}}
+  journey: {stage: "", reason: staff, service_time: {constant: 1 min}}
 """
 
 

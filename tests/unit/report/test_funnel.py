@@ -16,7 +16,7 @@ OPTIONS = {"Today": {}, "Fewer <drop> out": {DROPS: 0.1}}
 
 @pytest.fixture(scope="module")
 def finished(tmp_path_factory):
-    scenario = journeysim.what_if(mortgage(), OPTIONS, first_day="2027-01-04", days=15)
+    scenario = journeysim.what_if(mortgage(), OPTIONS, start_date="2027-01-04", days=15)
     return journeysim.run(scenario, replications=2, jobs=1, steps=True, out=tmp_path_factory.mktemp("runs"))
 
 

@@ -26,7 +26,7 @@ def long_journey(count: int, of_stage: int):
         f"step {number}": {
             "stage": f"stage {(number - 1) // of_stage + 1}",
             "lane": "back" if number % 8 == 5 else "front",
-            "service": {"constant": "1 min"},
+            "service_time": {"constant": "1 min"},
             "next": [{"to": f"step {number + 1}" if number < count else "leave"}],
         }
         for number in range(1, count + 1)

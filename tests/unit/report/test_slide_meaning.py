@@ -39,11 +39,11 @@ def make_loans(*routes):
     data["outcomes"] = {"granted": {"kind": "success"}}
     notes = {"thought": THOUGHT, "pain_point": "照片不合格，需要重新拍摄", "opportunity": "Send a text"}
     data["touchpoints"] |= {
-        "apply": {"stage": "A", "service": MINUTE, "next": list(routes)},
-        "check": {"stage": "B", "service": MINUTE, "lane": "back", "next": [{"to": "call"}], **notes},
+        "apply": {"stage": "A", "service_time": MINUTE, "next": list(routes)},
+        "check": {"stage": "B", "service_time": MINUTE, "lane": "back", "next": [{"to": "call"}], **notes},
         "call": {
             "stage": "B",
-            "service": MINUTE,
+            "service_time": MINUTE,
             "served_by": "callers",
             "next": [{"to": "leave", "outcome": "granted"}],
         },

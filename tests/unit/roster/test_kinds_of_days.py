@@ -11,14 +11,14 @@ from journeysim.roster import classify_days
 
 MAP = """\
 journey: Branch
-days: {{rush: {rush}}}
+day_types: {{rush: {rush}}}
 hours: {hours}
 arrivals: {arrivals}
 segments: {{all: {{share: 1}}}}
 needs: {{cash: {{share: 1, start: till}}}}
 staff: {{tellers: {{count: 3, serves: [line]}}}}
 queues: {{line: {{}}}}
-touchpoints: {{till: {{stage: Pay, queue: line, service: {{constant: 4 min}}}}}}
+touchpoints: {{till: {{stage: Pay, queue: line, service_time: {{constant: 4 min}}}}}}
 """
 FOUR_WEEKS = [date(2027, 1, 4) + timedelta(number) for number in range(28)]
 USUAL_HOURS = "{mon-sat: 09:00-17:00}"

@@ -20,7 +20,7 @@ staff:
   OTHERS
 queues: {line: {QUEUE}}
 touchpoints:
-  till: {stage: Pay, queue: line, service: {exponential: {mean: 5 min}}}
+  till: {stage: Pay, queue: line, service_time: {exponential: {mean: 5 min}}}
 """
 
 

@@ -26,7 +26,7 @@ from journeysim.statistics import Estimate
 MAP = """\
 journey: Two desks               # a comment
 currency: EUR
-days: {pay day: 10th or before}
+day_types: {pay day: 10th or before}
 hours: {mon-fri: 09:00-13:00, sat: 09:00-11:00}
 segments: {all: {share: 1}}
 needs: {cash: {share: 0.7, start: till}, loan: {share: 0.2, start: desk}, coins: {share: 0.1, start: machine}}
@@ -42,9 +42,9 @@ staff:
   machines: {count: 1, serves: [other_line], kind: machine}
 queues: {till_line: {}, desk_line: {}, other_line: {}}
 touchpoints:
-  till: {stage: Pay, queue: till_line, service: {exponential: {mean: 3 min}}}
-  desk: {stage: Advise, queue: desk_line, service: {exponential: {mean: 6 min}}}
-  machine: {stage: Pay, queue: other_line, service: {constant: 1 min}}
+  till: {stage: Pay, queue: till_line, service_time: {exponential: {mean: 3 min}}}
+  desk: {stage: Advise, queue: desk_line, service_time: {exponential: {mean: 6 min}}}
+  machine: {stage: Pay, queue: other_line, service_time: {constant: 1 min}}
 # the end
 """
 MONDAY = date(2027, 2, 1)

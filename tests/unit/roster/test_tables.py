@@ -28,7 +28,7 @@ staff:
     serves: line
   advisers: {count: {09:00: 1, 12:00: 2, 14:00: 1}, serves: line}
 queues: {line: {}}
-touchpoints: {till: {stage: Pay, queue: line, service: {constant: 4 min}}}
+touchpoints: {till: {stage: Pay, queue: line, service_time: {constant: 4 min}}}
 """
 MORE = {"staff.tellers.shifts.pay day": {"people": 1, "on": "25th or before", "hours": "10:00-16:00"}}
 
@@ -57,7 +57,7 @@ def test_wall_roster_summarises_shifts(finished):
     ("own_days", "headings"), [("", ["mon-fri", "sat"]), ("周六: sat", ["mon-fri", "周六"])]
 )
 def test_shift_on_a_chinese_weekday_is_in_the_typical_week(own_days, headings, tmp_path):
-    text = MAP.replace("on: sat}", "on: 周六}") + f"days: {{{own_days}}}\n"
+    text = MAP.replace("on: sat}", "on: 周六}") + f"day_types: {{{own_days}}}\n"
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
     week = [date(2027, 1, 4 + number) for number in range(6)]
     assert list(find_typical_duties(load_journey(tmp_path / "map.yaml"), week)) == headings

@@ -37,8 +37,8 @@ staff:
     serves: desk line
 queues: {line: {}, desk line: {}}
 touchpoints:
-  till: {stage: Pay, queue: line, service: {constant: 4 min}}
-  desk: {stage: Advise, queue: desk line, service: {constant: 20 min}}
+  till: {stage: Pay, queue: line, service_time: {constant: 4 min}}
+  desk: {stage: Advise, queue: desk line, service_time: {constant: 20 min}}
 """
 
 

@@ -48,8 +48,8 @@ staff:
   advisers: {people: {Farah: {hours: 37.5, keys: yes}, George: 37.5}, serves: [desk_line]}
 queues: {till_line: {}, desk_line: {}}
 touchpoints:
-  till: {stage: Pay, queue: till_line, service: {exponential: {mean: 6 min}}}
-  desk: {stage: Advise, queue: desk_line, service: {exponential: {mean: 12 min}}}
+  till: {stage: Pay, queue: till_line, service_time: {exponential: {mean: 6 min}}}
+  desk: {stage: Advise, queue: desk_line, service_time: {exponential: {mean: 12 min}}}
 """
 NUMBERS = """\
   clerks: {count: 3, serves: [till_line], cost_per_hour: 20}
@@ -127,7 +127,7 @@ def test_roster_comparison_reports_paid_but_unrostered_hours(path: Path) -> None
     anna = {"people": "Anna", "on": "mon-thu", "break": "30 min", "between": "12:00-12:30"}
     options = {"Today": {}, "Anna alone": {"staff.clerks.shifts": {"all day": anna}}}
     compared = run(
-        what_if(path, options, replications=2, first_day="2027-02-01", days=4), jobs=1, progress=None
+        what_if(path, options, replications=2, start_date="2027-02-01", days=4), jobs=1, progress=None
     )
     (line,) = [line for line in describe_basis(compared, None) if "paid but not rostered" in line]
     assert line.endswith(": 0 with Today and 102 with Anna alone)")

@@ -14,7 +14,7 @@ from journeysim.scenario import compute_run_id
 
 def load(**changes):
     journey = journeysim.load_journey("four-tellers").patched(changes)
-    return journeysim.what_if(journey, {"Today": {}}, first_day="2027-02-01", days=5, replications=2)
+    return journeysim.what_if(journey, {"Today": {}}, start_date="2027-02-01", days=5, replications=2)
 
 
 def announce(monkeypatch, day):

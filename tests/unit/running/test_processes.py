@@ -180,7 +180,7 @@ def test_forked_workers_never_call_polars(monkeypatch):
         monkeypatch.setattr(kind, name, only_here(getattr(kind, name)))
     with processes.open_pool(2, forked=True) as pool, pytest.raises(AssertionError):
         pool.executor.submit(pl.DataFrame, {"a": [1]}).result(60)
-    for rest in ("days: 1\n", "market: {customers: 50, months: 1, burn_in_months: 1}\n"):
+    for rest in ("days: 1\n", "market: {customers: 50, months: 1, warm_up_months: 1}\n"):
         scenario = parse_scenario(small_scenario(f"replications: 2\n{rest}"))
         assert simulate(scenario, Execution(jobs=2), RunData).metrics["replication"].n_unique() == 2
 

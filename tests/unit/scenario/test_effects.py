@@ -22,7 +22,7 @@ from journeysim.scenario import find_option_effect, list_changes_for_all_banks, 
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
 from journeysim.search.ranking import reload_scenario
 
-MARKET = {"customers": 300, "months": 2, "burn_in_months": 1}
+MARKET = {"customers": 300, "months": 2, "warm_up_months": 1}
 SMALL_MAP = parse_journey(MAP.replace("probability: 0}", "probability: 0.01}"))
 
 
@@ -64,7 +64,7 @@ ALWAYS_INERT = {
     "description": "Better",
     "currency": "EUR",
     "language": "zh",
-    "trust": "today",
+    "validation_status": "today",
     "rating": 0.99,
     "measured.counter": {"wait": "1 min"},
     "assumed": [],
@@ -81,50 +81,52 @@ ALWAYS_INERT = {
     "behaviour.ladder.enthusiast": 0.99,
     "behaviour.survey.satisfied": 0.5,
     "behaviour.survey.promoter_score": 0.9,
-    "behaviour.complaints.lessons": 0.9,
+    "behaviour.complaints.learning_rate": 0.9,
     "behaviour.complaints.lessons_most": 0.9,
     "behaviour.complaints.harm_left.fast": 0.9,
-    "behaviour.leaving.per_year": 0.5,
-    "behaviour.leaving.for_service": 0.9,
-    "behaviour.leaving.contagion_strong": 9,
-    "behaviour.leaving.price": 9,
-    "behaviour.leaving.branch": 9,
+    "behaviour.churn.annual_rate": 0.5,
+    "behaviour.churn.for_service": 0.9,
+    "behaviour.churn.contagion_strong": 9,
+    "behaviour.churn.price_elasticity": 9,
+    "behaviour.churn.inconvenience_effect": 9,
     "behaviour.choosing.price": 9,
     "behaviour.choosing.another_time": 0.1,
 }
 INERT_WITH_MARKET = {
     "arrivals.steadiness": 4,
-    "behaviour.telling.probability": 1,
-    "behaviour.telling.told_bad": 30,
-    "behaviour.telling.told_good": 30,
-    "behaviour.telling.dispersion": 9,
-    "behaviour.telling.relay": 0.7,
-    "behaviour.telling.intensity": 3,
+    "behaviour.word_of_mouth.probability": 1,
+    "behaviour.word_of_mouth.told_bad": 30,
+    "behaviour.word_of_mouth.told_good": 30,
+    "behaviour.word_of_mouth.dispersion": 9,
+    "behaviour.word_of_mouth.relay": 0.7,
+    "behaviour.word_of_mouth.intensity": 3,
     "behaviour.complaints.media_reach": 200,
-    "behaviour.leaving.contagion": 0.9,
-    "behaviour.leaving.contagion_months": 9,
-    "market.programmes.Late": {"churn": 0, "from": "2040-01-01"},
+    "behaviour.churn.contagion": 0.9,
+    "behaviour.churn.contagion_months": 9,
+    "market.programmes.Late": {"churn_factor": 0, "from": "2040-01-01"},
     "market.programmes.Stars": {"stars": 2},
-    "market.programmes.Referral": {"referral": 1},
+    "market.programmes.Referral": {"referral_conversion_rate": 1},
     "market.events.Late": {"date": "2040-01-01", "story": "bad", "reach": 100},
     "market.rivals.Never": {"score": {"mean": 0.9, "sd": 0.1}},
 }
 SHARES = {
     "complaints": {"grumble": 0.2, "complain": 0.3, "media": 0.5},
-    "choosing": {"by_reputation": 0.2, "by_strength": 0.31, "by_convenience": 0.49},
+    "choosing": {"by_reputation": 0.2, "by_size": 0.31, "by_convenience": 0.49},
 }
 
 
 def change_every_market_key():
     """Return a changed value for each parameter that is used only with a market."""
-    sections = ("satisfaction", "telling", "hearing", "complaints", "leaving", "choosing", "money")
+    sections = ("satisfaction", "word_of_mouth", "hearing", "complaints", "churn", "choosing", "money")
     changes = {
         f"behaviour.{each.path}": each.value + 1 if isinstance(each.value, int) else each.value / 2 + 0.0123
         for each in list_parameters(default_behaviour())
         if each.path.startswith(sections) and isinstance(each.value, int | float)
     }
     changes |= {f"behaviour.{name}.{key}": share for name in SHARES for key, share in SHARES[name].items()}
-    sales = {f"segments.regular.{key}": 2 for key in ("margin_per_year", "sold", "sold_if_satisfied")}
+    sales = {
+        f"segments.regular.{key}": 2 for key in ("margin_per_year", "sales_factor", "satisfied_sales_factor")
+    }
     return changes | sales | {"behaviour.complaints.recovery": "fast"}
 
 
@@ -165,13 +167,15 @@ def test_keys_with_unmet_requirements_change_no_metric():
 
 
 def test_relay_changes_no_metric_under_threshold_model():
-    assert_inert({"behaviour.telling.relay": 0.7}, market=MARKET | {"word_of_mouth": {"model": "threshold"}})
+    assert_inert(
+        {"behaviour.word_of_mouth.relay": 0.7}, market=MARKET | {"word_of_mouth": {"model": "threshold"}}
+    )
 
 
 @pytest.mark.parametrize("weak", [{"weak_share": 0.3}, {"weak": "rewired"}])
 def test_strong_tie_weight_is_effective_with_weak_ties(weak):
     network = {"small_world": {"ties": 6, "rewire": 0.2, **weak}}
-    scenario = make_scenario({"behaviour.leaving.contagion_strong": 3}, market=MARKET | {"network": network})
+    scenario = make_scenario({"behaviour.churn.contagion_strong": 3}, market=MARKET | {"network": network})
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).inert
 
 
@@ -182,12 +186,14 @@ def test_strong_tie_weight_is_effective_with_weak_ties(weak):
         {"touchpoints.counter.channel": "app"},
         {"hours": {"mon-fri": "09:00-10:00"}},
         {"behaviour.waiting.conditions.seated": 0.5},
-        {"behaviour.leaving.price": 9, "segments.regular.margin_per_year": 990},
+        {"behaviour.churn.price_elasticity": 9, "segments.regular.margin_per_year": 990},
         {"behaviour.choosing.another_time": 0.1, "hours.close": "09:45"},
-        {"behaviour.complaints.lessons": 0.9, "behaviour.complaints.recovery": "fast"},
-        {"behaviour.telling.probability": default_behaviour().telling.probability},  # no longer sampled
+        {"behaviour.complaints.learning_rate": 0.9, "behaviour.complaints.recovery": "fast"},
+        {
+            "behaviour.word_of_mouth.probability": default_behaviour().word_of_mouth.probability
+        },  # no longer sampled
         {"market.rivals.New": {"opens": "2027-02-04"}},
-        {"market.programmes.Retention": {"churn": 0.8}},
+        {"market.programmes.Retention": {"churn_factor": 0.8}},
     ],
 )
 def test_key_is_effective_when_requirement_is_met(changes):
@@ -221,7 +227,7 @@ def test_inert_key_among_effective_keys_is_reported():
 @pytest.mark.slow
 def test_inert_key_does_not_extend_temporary_change_in_npv(tmp_path):
     brief = "period: {from: 2027-01-04, until: 2027-02-20}, set: {staff.tellers.count: 1"
-    text = f"{SCENARIO}  Plain: {{{brief}}}}}\n  Inert: {{{brief}, behaviour.leaving.per_year: 0.5}}}}\n"
+    text = f"{SCENARIO}  Plain: {{{brief}}}}}\n  Inert: {{{brief}, behaviour.churn.annual_rate: 0.5}}}}\n"
     run = run_quietly(load_scenario(write_market(tmp_path, text)))
     assert run["Inert"]["worth_3_years"] == run["Plain"]["worth_3_years"]
 
@@ -230,7 +236,7 @@ def test_labels_in_replaced_section_do_not_warn():
     counter = {
         "stage": "Quick",
         "queue": "line",
-        "service": {"constant": "1 min"},
+        "service_time": {"constant": "1 min"},
         "next": [{"to": "desk", "probability": 0.01}, {"to": "leave"}],
     }
     assert make_scenario({"touchpoints.counter": counter}).warnings == ()
@@ -262,15 +268,15 @@ def test_ineffective_option_with_period_warns_once(tmp_path, start, count, words
 
 
 def test_grid_warns_once_for_inert_key_and_not_for_current_value():
-    grid = {"staff.greeters.count": [1, 2], "behaviour.leaving.per_year": [0.05, 0.08]}
+    grid = {"staff.greeters.count": [1, 2], "behaviour.churn.annual_rate": [0.05, 0.08]}
     (warning,) = what_if(SMALL_MAP, {"Today": {}}, grid=grid, market=MARKET).warnings
-    assert warning.path == 'grid."behaviour.leaving.per_year"'
+    assert warning.path == 'grid."behaviour.churn.annual_rate"'
     plain = what_if(SMALL_MAP, {"Today": {}}, grid={"staff.greeters.count": [1, 2]})
     assert plain.warnings == reload_scenario(plain.resolved, plain.files).warnings == ()
 
 
 def test_calibration_key_in_baseline_option_does_not_warn():
-    options = {"Today": {"behaviour.leaving.per_year": 0.1}, "Other": {"staff.tellers.count": 3}}
+    options = {"Today": {"behaviour.churn.annual_rate": 0.1}, "Other": {"staff.tellers.count": 3}}
     assert what_if(SMALL_MAP, options, market=MARKET).warnings == ()
 
 
@@ -278,8 +284,8 @@ CHURN = """\
 scenario: Fewer leave
 journey: map.yaml
 replications: 2
-market: {customers: 1500, months: 12, burn_in_months: 6}
-set: {behaviour.leaving.per_year: 0.3}
+market: {customers: 1500, months: 12, warm_up_months: 6}
+set: {behaviour.churn.annual_rate: 0.3}
 options:
   Today: {}
   Win-back: {cost_per_year: 3000, set: {CHANGE}}
@@ -288,7 +294,7 @@ options:
 
 @pytest.mark.slow
 def test_check_warns_of_churn_rate_and_hint_achieves_it(tmp_path):
-    write_market(tmp_path, CHURN.replace("CHANGE", "behaviour.leaving.per_year: 0.15"))
+    write_market(tmp_path, CHURN.replace("CHANGE", "behaviour.churn.annual_rate: 0.15"))
     checked = command("check", "scenario.yaml", folder=tmp_path, columns=500)
     assert checked.returncode == 0
     assert "scenario.yaml:8:41: " in checked.stderr
@@ -303,8 +309,8 @@ def test_check_warns_of_churn_rate_and_hint_achieves_it(tmp_path):
 def test_changes_for_all_banks_give_one_note_and_no_warning():
     options = {
         "Today": {},
-        "More stories": {"behaviour.telling.told_good": 9, "behaviour.hearing.fading": 0.5},
-        "Newcomers stay": {"behaviour.leaving.newcomer": 1},
+        "More stories": {"behaviour.word_of_mouth.told_good": 9, "behaviour.hearing.fading": 0.5},
+        "Newcomers stay": {"behaviour.churn.newcomer": 1},
         "Recovery": {"behaviour.complaints.recovery": "fast"},
         "Mirrors": {"behaviour.waiting.overestimation": 1},
     }

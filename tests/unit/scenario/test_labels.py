@@ -26,7 +26,7 @@ arrivals: {per_hour: 11}
 staff: {doctors: {count: 2, serves: [hall], cost_per_hour: 90}}
 queues: {hall: {}}
 touchpoints:
-  consulting_room: {stage: Consult, queue: hall, service: {exponential: {mean: 9 min}}}
+  consulting_room: {stage: Consult, queue: hall, service_time: {exponential: {mean: 9 min}}}
 """
 WORDED_MAP = MAP.replace("stage: Consult,", "stage: Consult, action: Sees a doctor,") + """\
 words:
@@ -188,7 +188,7 @@ labels: {zh: {names: {Winter: 冬天}}}
 
 
 def test_the_title_of_a_variant_is_labelled(tmp_path):
-    variants = "variants: {Usual: {}, Busy: {set: {arrivals.scale: 1.1}}}\n"
+    variants = "variants: {Usual: {}, Busy: {set: {arrivals.volume_factor: 1.1}}}\n"
     scenario = load(tmp_path, SCENARIO + variants + LABELS.replace("Today:", "Busy: 繁忙, Today:"))
     busy = scenario.variants[1].scenario
     assert show(busy, busy.name, busy.description) == ["繁忙: 加人", "要不要第三位医生？"]

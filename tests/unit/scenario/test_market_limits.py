@@ -8,13 +8,13 @@ import journeysim
 from journeysim.scenario import format_saved_scenario, markets
 from journeysim.scenario.scenario_loader import parse_scenario
 
-ENTRIES = {"programmes": {"churn": 0.9}, "events": {"date": "2027-01-10", "story": "bad", "reach": 5}}
+ENTRIES = {"programmes": {"churn_factor": 0.9}, "events": {"date": "2027-01-10", "story": "bad", "reach": 5}}
 
 
 def load(changes=None, **market):
     journey = journeysim.load_journey("four-tellers").patched({"segments.customer.margin_per_year": 500})
     options = {"Today": {}} | ({"More": changes} if changes else {})
-    return journeysim.what_if(journey, options, first_day="2027-01-04", market={"customers": 400} | market)
+    return journeysim.what_if(journey, options, start_date="2027-01-04", market={"customers": 400} | market)
 
 
 @pytest.mark.slow

@@ -82,7 +82,7 @@ def test_new_day_uses_rates_of_other_days_by_default():
 
 
 @pytest.mark.parametrize(
-    "option", ["{hours.mon-fri: 10:00-16:00}", "{hours.fri: closed}", "{arrivals.scale: 2}"]
+    "option", ["{hours.mon-fri: 10:00-16:00}", "{hours.fri: closed}", "{arrivals.volume_factor: 2}"]
 )
 def test_no_warning_without_new_hours(option: Any):
     assert not list_warnings(option)

@@ -82,9 +82,9 @@ def test_series_indexed_by_time_becomes_mapping(index):
 
 
 def test_timedelta_is_accepted_and_scipy_distribution_gets_hint():
-    journey, path = load_journey(BRANCH), "touchpoints.counter.service"
+    journey, path = load_journey(BRANCH), "touchpoints.counter.service_time"
     changed = journey.patched({path: {"constant": pd.Timedelta(seconds=390)}})
-    assert changed.to_dict()["touchpoints"]["counter"]["service"] == {"constant": "6.5 min"}
+    assert changed.to_dict()["touchpoints"]["counter"]["service_time"] == {"constant": "6.5 min"}
     with pytest.raises(InputError, match=r"OwnRules\.service_min"):
         journey.patched({path: stats.gamma(2)})
 
@@ -111,10 +111,10 @@ def test_patched_scenario_keeps_settings_and_leaves_original_unchanged():
 
 
 def test_changes_apply_to_market_network_and_sampling():
-    changes = {"market.months": 2, "market.network": nx.cycle_graph(400), "worlds": "random"}
+    changes = {"market.months": 2, "market.network": nx.cycle_graph(400), "parameter_sampling": "random"}
     scenario = town().patched(changes)
     market = scenario.baseline_option.market
-    assert (market.months, market.network.people, scenario.worlds) == (2, 400, "random")
+    assert (market.months, market.network.people, scenario.parameter_sampling) == (2, 400, "random")
     assert len(scenario.files) == 2
 
 

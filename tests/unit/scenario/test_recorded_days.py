@@ -26,7 +26,7 @@ needs: {cash: {share: 1, start: counter}}
 arrivals: {per_hour: 30}
 staff: {tellers: {count: {09:00: 3, 10:00: 4}, serves: [line]}}
 queues: {line: {}}
-touchpoints: {counter: {stage: Serve, queue: line, service: {constant: 2 min}}}
+touchpoints: {counter: {stage: Serve, queue: line, service_time: {constant: 2 min}}}
 recorded:
   arrivals: {from_log: {file: came.csv, time: at, need: need}}
   staff:
@@ -73,7 +73,7 @@ def test_roster_edited_in_map_applies_to_recorded_days(path, roster, people):
     (today,) = load_scenario(path).options
     assert today.journey.arrivals.recorded is not None
     assert on_duty(today.journey) == people
-    (today,) = scenario_from_journey(load_journey(path).patched({"arrivals.scale": 2})).options
+    (today,) = scenario_from_journey(load_journey(path).patched({"arrivals.volume_factor": 2})).options
     assert on_duty(today.journey) == people
 
 
@@ -135,8 +135,8 @@ def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
 @pytest.mark.parametrize(
     ("change", "held"),
     [
-        ("arrivals.scale=1.5", True),
-        ("touchpoints.counter.service.constant=3 min", True),
+        ("arrivals.volume_factor=1.5", True),
+        ("touchpoints.counter.service_time.constant=3 min", True),
         ("segments.all.patience={constant: 9 min}", True),
         ("staff.tellers.serves=[line]", True),
         ("arrivals.per_hour=40", False),
@@ -146,7 +146,7 @@ def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
         ("hours={mon: 09:00-12:00, tue: 09:00-12:30}", False),
         ("staff.tellers.count.11:00=5", False),
         ("staff.tellers.absent.mon=1", False),
-        ("staff.tellers.sick=0.1", False),
+        ("staff.tellers.sickness_rate=0.1", False),
         ("needs.cash.share=1", True),
     ],
 )
@@ -158,7 +158,7 @@ def test_changes_beyond_recorded_days_use_typical_day(path, change, held):
 COINS = (
     "options: {Today: {}, A machine: {set: {needs.cash.share: 0.3, "
     "needs.coins: {share: 0.2, start: machine}, "
-    "touchpoints.machine: {stage: Serve, service: {constant: 1 min}}}}}\n"
+    "touchpoints.machine: {stage: Serve, service_time: {constant: 1 min}}}}}\n"
 )
 
 
@@ -262,7 +262,7 @@ def test_options_share_days_and_answer_states_which(path):
     longer = "scenario: S\njourney: map.yaml\nreplications: 2\noptions: {Today: {}, B: {set: {CHANGE}}}\n"
     for change, expected in (
         ("arrivals.per_hour: 9", "a typical day"),
-        ("arrivals.scale: 2", "staffing recorded from"),
+        ("arrivals.volume_factor: 2", "staffing recorded from"),
     ):
         (path.parent / "s.yaml").write_text(longer.replace("CHANGE", change))
         scenario = load_scenario(path.parent / "s.yaml")
@@ -276,7 +276,10 @@ def test_options_share_days_and_answer_states_which(path):
 
 def simulate_arrivals(path, scale, replication=0, **hours):
     """Return the arrival time of each visit on both days, by visit id."""
-    changes = [f"arrivals.scale={scale}", *(f"hours={{{day}: '{text}'}}" for day, text in hours.items())]
+    changes = [
+        f"arrivals.volume_factor={scale}",
+        *(f"hours={{{day}: '{text}'}}" for day, text in hours.items()),
+    ]
     (today,) = load_scenario(path, changes=changes).options
     result = simulate_replication(
         today.journey, today.days, seed=1, replication=replication, target_wait_min=5, keep_steps=True
@@ -323,7 +326,7 @@ def test_recorded_weeks_repeat_in_market(path):
     (path.parent / "roster.csv").write_text(
         "\n".join(["date,from,tellers", *(f"{day},09:00,4" for day in days)])
     )
-    market = "market: {customers: 500, months: 3, burn_in_months: 1, rivals: {B: {share: 0.3}}}"
+    market = "market: {customers: 500, months: 3, warm_up_months: 1, rivals: {B: {share: 0.3}}}"
     options = "options: {Today: {}, More: {set: {staff.tellers.count: +1}}}"
     (path.parent / "s.yaml").write_text(
         f"scenario: S\njourney: map.yaml\n{market}\n{options}\nreplications: 2\n"

@@ -35,8 +35,8 @@ def sample_values(scenario, path):
     [
         (COMPLAIN, "+100%", lambda value: 2 * value),
         (COMPLAIN, "+0.05", lambda value: value + 0.05),
-        ("behaviour.money.acquisition", "-50%", lambda value: value / 2),
-        ("behaviour.telling.probability", "+200%", lambda value: min(3 * value, 1)),
+        ("behaviour.money.acquisition_cost_ratio", "-50%", lambda value: value / 2),
+        ("behaviour.word_of_mouth.probability", "+200%", lambda value: min(3 * value, 1)),
     ],
 )
 def test_a_relative_change_applies_to_each_sampled_value(path, change, expected):
@@ -58,7 +58,7 @@ def test_an_absolute_change_is_listed_with_the_range_of_the_baseline(share):
 
 
 def test_a_value_entered_for_all_options_is_not_sampled_in_any():
-    common = {"behaviour.money.acquisition": 4}
-    scenario = build_scenario({"behaviour.money.acquisition": "+50%"}, set=common)
-    assert sample_values(scenario, "behaviour.money.acquisition") == [[4, 6]] * 16
+    common = {"behaviour.money.acquisition_cost_ratio": 4}
+    scenario = build_scenario({"behaviour.money.acquisition_cost_ratio": "+50%"}, set=common)
+    assert sample_values(scenario, "behaviour.money.acquisition_cost_ratio") == [[4, 6]] * 16
     assert list_fixed_parameters(scenario, scenario.options[1]) == []

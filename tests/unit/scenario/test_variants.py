@@ -81,20 +81,21 @@ def test_conclusion_is_no_more_certain_than_evidence(first, second, verdict, wor
 
 
 def test_variant_overrides_scenario_and_option_overrides_variant(tmp_path):
-    text = SCENARIO + "set: {arrivals.scale: +50%}\nremove: [touchpoints.counter.wrap_up]\n"
+    text = SCENARIO + "set: {arrivals.volume_factor: +50%}\nremove: [touchpoints.counter.wrap_up]\n"
     text += """\
 variants:
   Usual: {}
   Other:
-    set: {arrivals.scale: +10%, staff.tellers.count: 2, touchpoints.counter.wrap_up: {constant: 2 min}}
-    remove: [touchpoints.desk.fails]
+    set: {arrivals.volume_factor: +10%, staff.tellers.count: 2,
+      touchpoints.counter.wrap_up: {constant: 2 min}}
+    remove: [touchpoints.desk.failure_rate]
 """
     usual, other = (each.scenario for each in load_scenario(write_market(tmp_path, text)).variants)
-    assert [each.baseline_option.journey.arrivals.scale for each in (usual, other)] == pytest.approx(
+    assert [each.baseline_option.journey.arrivals.volume_factor for each in (usual, other)] == pytest.approx(
         [1.5, 1.1]
     )
     assert [each.journey.staff["tellers"].count for each in other.options] == [2, 3]
-    assert other.resolved["remove"] == ["touchpoints.desk.fails"]
+    assert other.settings["remove"] == ["touchpoints.desk.failure_rate"]
     assert other.baseline_option.journey.touchpoints["counter"].wrap_up is not None
 
 
@@ -108,7 +109,7 @@ def test_saved_scenario_restores_variant_run_ids_and_files(tmp_path):
     text += "".join(
         f"  {at}: {{set: {{market.network: {{file: {at}/ties.csv}}}}}}\n" for at in ("village", "city")
     )
-    scenario = load_scenario(write_market(tmp_path, text), changes=["arrivals.scale=1.1"])
+    scenario = load_scenario(write_market(tmp_path, text), changes=["arrivals.volume_factor=1.1"])
     saved = journeysim.run(scenario, out=tmp_path / "runs", steps=False, **QUIET)
     again = load_scenario(saved.folder / "scenario.yaml")
     before, after = (

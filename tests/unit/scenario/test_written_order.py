@@ -51,7 +51,7 @@ MARKET = {
     "customers": 2000,
     "rivals": RIVALS,
     "events": {f"story {n}": {"date": "2027-01-10", "story": "bad", "reach": n} for n in (100, 300)},
-    "programmes": {"calls": {"churn": 0.5}, "letters": {"win_back": 0.2}},
+    "programmes": {"calls": {"churn_factor": 0.5}, "letters": {"win_back": 0.2}},
 }
 
 

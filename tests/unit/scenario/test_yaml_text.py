@@ -39,7 +39,10 @@ def test_scalar_types_are_preserved(value):
 
 
 def test_output_is_plain_block_yaml():
-    data = {"staff": {"柜员": {"count": {"09:00": 3, "11:30": 4}}}, "service": {"gamma": {"mean": "6 min"}}}
+    data = {
+        "staff": {"柜员": {"count": {"09:00": 3, "11:30": 4}}},
+        "service_time": {"gamma": {"mean": "6 min"}},
+    }
     text = to_yaml(data)
     assert "  柜员:\n    count:\n      09:00: 3\n" in text
     assert "mean: 6 min\n" in text

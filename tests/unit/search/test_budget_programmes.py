@@ -11,7 +11,7 @@ from journeysim.search.budget import budget_answer, budget_document, spend
 
 PROGRAMMES = {
     "Save call": {"market.programmes": {"Call": {"win_back": 0.5, "cost_each": 12}}},
-    "Gifts": {"market.programmes": {"Gift": {"churn": 0.3, "cost_each": 1}}},
+    "Gifts": {"market.programmes": {"Gift": {"churn_factor": 0.3, "cost_each": 1}}},
 }
 
 
@@ -20,11 +20,15 @@ def allocate_budget(options, budget):
     market = {
         "customers": 300,
         "months": 36,
-        "burn_in_months": 2,
+        "warm_up_months": 2,
         "churn_per_year": {"young": 0.3, "old": 0.3},
     }
     scenario = journeysim.what_if(
-        journeysim.load_journey(branch), {"Today": {}} | options, market=market, worlds="none", seed=1
+        journeysim.load_journey(branch),
+        {"Today": {}} | options,
+        market=market,
+        parameter_sampling="none",
+        seed=1,
     )
     return spend(scenario, budget, replications=2, fresh=2, execution=Execution(jobs=1))
 
@@ -45,7 +49,7 @@ def test_a_programme_is_bought_only_if_its_simulated_cost_fits():
 @pytest.mark.claims
 def test_programmes_are_combined_where_the_budget_allows():
     result = allocate_budget(
-        PROGRAMMES | {"Save call": {"market.programmes": {"Call": {"referral": 0.1}}}}, 7000
+        PROGRAMMES | {"Save call": {"market.programmes": {"Call": {"referral_conversion_rate": 0.1}}}}, 7000
     )
     assert sorted(list_change_names(result)) == ["Gifts", "Save call"]
     assert 3600 < result.cost <= 7000

@@ -52,7 +52,7 @@ def index_by_place(notches, lever):
 @pytest.mark.parametrize(
     ("change", "left"),
     [
-        (("attentive: 0.95", "attentive: 1"), ["greeters"]),
+        (("attentive_share: 0.95", "attentive_share: 1"), ["greeters"]),
         (("    channel: self-service\n", ""), ["greeters", "tellers"]),
         (("kind: machine, cost_per_hour: 12", "cost_per_hour: 12"), ["greeters", "tellers"]),
         (("    stage: Arrive", "    stage: Arrive\n    lane: back"), ["tellers"]),
@@ -71,7 +71,7 @@ def test_perturbed_margin_is_not_a_price_change():
     margin = next(each for each in list_money_parameters(scenario.baseline_option) if "margin" in each.path)
     moved = margin.perturb(scenario.baseline_option, Perturbation(PerturbationMode.TIMES, 1.2))
     assert (margin.path, moved.text) == ("segments.regular.margin_per_year", "1080")
-    assert moved.patches == {"segments.regular.sold": 1.2}
+    assert moved.patches == {"segments.regular.sales_factor": 1.2}
     assert margin.perturb(scenario.baseline_option, Perturbation(PerturbationMode.TO, -90)).patches == {
         margin.path: -90
     }
@@ -93,18 +93,21 @@ def test_ineffective_waiting_condition_is_skipped():
     waiting = behaviour.waiting.model_copy(update={"conditions": conditions})
     notches = list_improvements(replace(option, behaviour=behaviour.model_copy(update={"waiting": waiting})))
     patches = index_by_place(notches, ParameterKind.CONDITIONS)["line"].patches
-    assert patches == {"queues.line.conditions": ["seated", "explained"]}
+    assert patches == {"queues.line.waiting_conditions": ["seated", "explained"]}
 
 
 def test_grouped_queues_are_improved_together_at_a_cost_each():
-    text = MAP.replace("  line: {conditions: [seated]}", "  line: {line_group: tills}").replace(
-        "  desk_line: {conditions: [seated, informed, explained, occupied, comfortable, fair]}",
-        "  desk_line: {line_group: tills, conditions: [seated]}\n  third: {line_group: tills}",
+    text = MAP.replace("  line: {waiting_conditions: [seated]}", "  line: {line_group: tills}").replace(
+        "  desk_line: {waiting_conditions: [seated, informed, explained, occupied, comfortable, fair]}",
+        "  desk_line: {line_group: tills, waiting_conditions: [seated]}\n  third: {line_group: tills}",
     )
     text = text.replace("queue: line", "queue: tills").replace("queue: desk_line", "queue: tills")
     text = text.replace("serves: [line, desk_line]", "serves: [line, desk_line, third]")
     notch = index_by_place(list_improvements(parse_baseline(text)), ParameterKind.CONDITIONS)["tills"]
-    assert notch.patches == {"queues.line.conditions": ["seated"], "queues.third.conditions": ["seated"]}
+    assert notch.patches == {
+        "queues.line.waiting_conditions": ["seated"],
+        "queues.third.waiting_conditions": ["seated"],
+    }
     assert notch.touches == ("counter", "desk")
     assert compute_improvement_cost(notch, parse_improvement_costs(["conditions=700"]), {}) == 1400
 
@@ -136,15 +139,15 @@ def list_map_contents(scenario):
 
 def test_improvements_preserve_baseline_changes(tmp_path):
     changed = (
-        "Today: {set: {staff.tellers.count: 2, queues.line.conditions: [fair]}, "
-        "remove: [staff.tellers.attentive]}"
+        "Today: {set: {staff.tellers.count: 2, queues.line.waiting_conditions: [fair]}, "
+        "remove: [staff.tellers.attentive_share]}"
     )
     options = write_and_reload(tmp_path, SCENARIO.replace("Today: {}", changed)).options
     staff = {option.name: option.journey.staff["tellers"] for option in options}
     assert {group.count for group in staff.values()} == {2}
-    assert staff["Today"].attentive is None
-    assert staff["more attentive service by tellers"].attentive is not None
-    lines = {option.name: option.journey.queues["line"].conditions for option in options}
+    assert staff["Today"].attentive_share is None
+    assert staff["more attentive service by tellers"].attentive_share is not None
+    lines = {option.name: option.journey.queues["line"].waiting_conditions for option in options}
     assert lines["better waiting in line"] == ("fair", "seated")
 
 
@@ -227,9 +230,9 @@ def test_assumed_parameters_are_listed_and_weights_sum_to_one(tmp_path):
     every = {
         parameter.path: parameter for parameter in list_behaviour_parameters(loaded, include_measured=True)
     }
-    assert "behaviour.leaving.heard" in some
-    assert "behaviour.telling.told_bad" in every.keys() - some
-    assert "behaviour.leaving.per_year" not in every
+    assert "behaviour.churn.reputation" in some
+    assert "behaviour.word_of_mouth.told_bad" in every.keys() - some
+    assert "behaviour.churn.annual_rate" not in every
     peak = every["behaviour.visits.peak"]
     assert peak.perturb(loaded.baseline_option, Perturbation(PerturbationMode.TIMES, 1.2)).patches == {
         "behaviour.visits.peak": 0.48,

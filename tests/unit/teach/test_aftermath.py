@@ -20,7 +20,7 @@ def days() -> dict[str, list[PlaybackDay]]:
     options = {
         "today": {},
         "solved": {"behaviour.complaints.recovery": "fast"},
-        "silent": {"behaviour.telling.told_bad": 0},
+        "silent": {"behaviour.word_of_mouth.told_bad": 0},
     }
     scenario = what_if(load_journey(ROOT / "journeys/city-branch.yaml"), options)
     return {

@@ -51,9 +51,9 @@ ALL_AT_NOON = {
 CAUSES: dict[str, tuple[dict[str, Any], dict[str, list[str]]]] = {
     "one is ill": ({"staff.tellers.absent": {"every day": 1}}, {"tellers": ["aaaa", "aaam"]}),
     "two are ill": ({"staff.tellers.absent": {"every day": 2}}, {"tellers": ["aaaa", "aamm"]}),
-    "few look up": ({"staff.tellers.attentive": 0.2}, {"tellers": ["iaaa", "iiia"]}),
-    "all look up": ({"staff.tellers.attentive": 1}, {"tellers": ["iaaa", "aaaa"]}),
-    "no greeting": ({"staff.greeters.attentive": 0}, {"greeters": ["a", "i"]}),
+    "few look up": ({"staff.tellers.attentive_share": 0.2}, {"tellers": ["iaaa", "iiia"]}),
+    "all look up": ({"staff.tellers.attentive_share": 1}, {"tellers": ["iaaa", "aaaa"]}),
+    "no greeting": ({"staff.greeters.attentive_share": 0}, {"greeters": ["a", "i"]}),
     "nobody greets": ({"staff.greeters.absent": {"every day": 1}}, {"greeters": ["a", "m"]}),
     "all eat at noon": ({"staff.tellers.shifts": {"day": ALL_AT_NOON}}, {"tellers": ["aaaa", "llll"]}),
     "one more": ({"staff.tellers.count": "+1"}, {"tellers": ["aaaao", "aaaaa"]}),
@@ -61,7 +61,7 @@ CAUSES: dict[str, tuple[dict[str, Any], dict[str, list[str]]]] = {
         {"staff.machines.count": 4, "staff.tellers.absent": {"every day": 1}},
         {"machines": ["aaao", "aaaa"], "tellers": ["aaaa", "aaao"]},
     ),
-    "more customers": ({"arrivals.scale": 1.3}, {"tellers": ["aaaa", "aaaa"]}),
+    "more customers": ({"arrivals.volume_factor": 1.3}, {"tellers": ["aaaa", "aaaa"]}),
 }
 """Changes to the city branch (80% attentive staff) and the expected states of the affected windows.
 
@@ -123,7 +123,7 @@ def test_option_names_are_not_truncated(opened: Any, tmp_path: Path, name: str) 
 
 @pytest.mark.slow
 def test_call_centre_uses_phone_wording(opened: Any, tmp_path: Path) -> None:
-    page = shown(opened, tmp_path, CALLS, "More calls", {"arrivals.scale": 1.1})
+    page = shown(opened, tmp_path, CALLS, "More calls", {"arrivals.volume_factor": 1.1})
     assert page.locator("h1").inner_text().endswith("How many hang up before anyone answers?")
     assert "called" in page.locator("main h2").nth(1).inner_text()
 

@@ -37,7 +37,7 @@ def compute_ranking_criteria(
 ) -> tuple[bool, bool, int, bool]:
     """Return the ranking criteria: indifferent staff, machine use, number of steps and atypical wait."""
     staff = list(lesson.today.journey.staff.values())
-    is_alike = (days[0].attentive == days[1].attentive).tolist()
+    is_alike = (days[0].attentive_share == days[1].attentive_share).tolist()
     ignored = at_machine = False
     stops, waits = 0, []
     for day, visit in zip(days, both, strict=True):

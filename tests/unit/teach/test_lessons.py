@@ -208,12 +208,12 @@ TRIVIAL_LESSONS = {
         "none of the guesses can be right",
     ),
     "hardly anybody comes": (
-        ("right: 2", "right: 2\ntoday: {set: {arrivals.scale: 0.05}}"),
+        ("right: 2", "right: 2\ntoday: {set: {arrivals.volume_factor: 0.05}}"),
         "there is nothing to guess: customers wait 0 min, and the busiest staff are at",
         "none of the guesses can be right",
     ),
     "only the unhappy are more": (
-        ("staff.tellers.count: 2", "staff.tellers.attentive: 0"),
+        ("staff.tellers.count: 2", "staff.tellers.attentive_share: 0"),
         "the result is the same in both branches on every day; the difference is in unhappy",
         "guess 2 (many) is not checked against the simulation",
     ),
@@ -231,7 +231,7 @@ def test_check_explains_why_a_lesson_shows_no_effect(name: str) -> None:
     change, reason, judged = TRIVIAL_LESSONS[name]
     changes = [change]
     if name == "hardly anybody comes":
-        changes.append(("staff.tellers.count: 2", "arrivals.scale: 0.05"))
+        changes.append(("staff.tellers.count: 2", "arrivals.volume_factor: 0.05"))
     lesson = small_lesson(*changes)
     (found,) = [str(warning) for warning in find_lesson_warnings(lesson) if warning.path == "right"]
     assert reason in found
@@ -269,7 +269,7 @@ def test_generated_lesson_shows_a_day_that_matches_its_answer() -> None:
     """A small effect can vanish on a single day, which would contradict the right guess."""
     for factor in (0.94, 0.97, 1.03, 1.06):
         (lesson,) = generate_lessons(
-            what_if(small_lesson().today.journey, {"Today": {}, "Other": {"arrivals.scale": factor}})
+            what_if(small_lesson().today.journey, {"Today": {}, "Other": {"arrivals.volume_factor": factor}})
         )
         shown = simulate_lesson(lesson).shown
         assert lesson.file.show is not None

@@ -24,7 +24,7 @@ from journeysim.teach.lunch_days import (
     simulate_lunch_plans,
 )
 
-MARKET = "market: {customers: 300, months: 1, burn_in_months: 1}\n"
+MARKET = "market: {customers: 300, months: 1, warm_up_months: 1}\n"
 
 
 def game(folder: Path, more: str = "", **changes: Any) -> Lesson:
@@ -79,7 +79,7 @@ def find_two_days(lesson: Lesson) -> tuple[LunchGame, tuple[LunchPlanResults, Lu
     return played, find_contrasting_days(played.journeys, lesson.today.days[0], "tellers")
 
 
-THREE = {"staff__tellers__count": 3, "arrivals__scale": 0.5}
+THREE = {"staff__tellers__count": 3, "arrivals__volume_factor": 0.5}
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_pat
 
 @pytest.mark.slow
 def test_one_day_is_played_without_a_contrasting_day(tmp_path: Path, opened: Open) -> None:
-    lesson = game(tmp_path, staff__tellers__count=3, arrivals__scale=1.2)
+    lesson = game(tmp_path, staff__tellers__count=3, arrivals__volume_factor=1.2)
     assert find_two_days(lesson)[1] is None
     page = opened_game(opened, tmp_path, lesson)
     begin(page, 2)

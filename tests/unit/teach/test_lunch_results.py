@@ -56,7 +56,7 @@ def play_two_plans(page: Any, first: str, second: str) -> str:
 
 @pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 def test_year_consists_of_days_like_the_day_played_and_equals_a_run(tmp_path: Path) -> None:
-    market = {"customers": 1500, "months": 1, "burn_in_months": 1}
+    market = {"customers": 1500, "months": 1, "warm_up_months": 1}
     text = f"lesson: Lunch\npage: lunch\njourney: {MAP.as_posix()}\nmarket: {json.dumps(market)}\n"
     (tmp_path / "game.yaml").write_text(text, encoding="utf-8")
     game = LunchGame(load_lesson(tmp_path / "game.yaml"))

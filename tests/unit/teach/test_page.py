@@ -257,7 +257,7 @@ def many_counters() -> dict[str, Any]:
         "staff": {name: {"count": 2, "serves": [f"{name} line"]} for name in groups},
         "queues": {f"{name} line": {} for name in groups},
         "touchpoints": {
-            name: {"stage": "T", "queue": f"{name} line", "service": {"exponential": {"mean": "5 min"}}}
+            name: {"stage": "T", "queue": f"{name} line", "service_time": {"exponential": {"mean": "5 min"}}}
             for name in groups
         },
         "arrivals.per_hour": 90,
@@ -268,7 +268,7 @@ STAGES: dict[str, tuple[Path | None, dict[str, Any], set[str]]] = {
     "one of many counters": (None, {"staff.counter number 3.count": 1}, {"counter number 3"}),
     "advisers": (CITY, {"staff.advisers.count": 1}, {"advisers", "tellers"}),
     "machines": (CITY, {"staff.machines.count": "+1"}, {"machines", "tellers"}),
-    "agents on the phone": (ROOT / "journeys/call-centre.yaml", {"arrivals.scale": 1.1}, set()),
+    "agents on the phone": (ROOT / "journeys/call-centre.yaml", {"arrivals.volume_factor": 1.1}, set()),
 }
 """A map, a change and the staff groups that must be shown."""
 

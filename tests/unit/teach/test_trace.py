@@ -83,7 +83,7 @@ def test_trace_records_lunch_breaks_and_attentiveness() -> None:
 
 
 @pytest.mark.parametrize(
-    "change", [{"staff.tellers.absent": {"every day": 1}}, {"staff.tellers.attentive": 0.2}]
+    "change", [{"staff.tellers.absent": {"every day": 1}}, {"staff.tellers.attentive_share": 0.2}]
 )
 def test_day_packs_into_5_kb_and_similar_days_compress(change: dict[str, object]) -> None:
     options = what_if(load_journey(CITY), {"today": {}, "changed": change}).options

@@ -20,7 +20,7 @@ from journeysim.teach import Lesson, LessonPage, add_translations, load_lesson, 
 from journeysim.teach.year_projection import SAVED_YEARS_FILE, project_years
 from journeysim.teach.year_screen import build_year_data, find_nearest_guess, generate_guesses, round_count
 
-MARKET = {"customers": 300, "months": 2, "burn_in_months": 1}
+MARKET = {"customers": 300, "months": 2, "warm_up_months": 1}
 
 
 def in_market(more: str = "", market: object = MARKET, tellers: int = 2) -> Lesson:

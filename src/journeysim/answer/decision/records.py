@@ -13,6 +13,7 @@ from journeysim.answer.estimates.effects import MetricEffect
 from journeysim.answer.estimates.scorecard import Exclusion
 from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
 from journeysim.answer.estimates.workloads import Levels
+from journeysim.journey import to_former_path
 from journeysim.language import LazyMessage
 from journeysim.scenario import Scenario
 from journeysim.statistics import finite_or_none
@@ -27,6 +28,12 @@ class Count(float):
 
 class Change(float):
     """A difference, which is shown as a whole number with its sign."""
+
+
+class KeyPath(str):
+    """The dotted path of a setting, which ``--json`` gives in its former spelling."""
+
+    __slots__ = ()
 
 
 class Share(float):
@@ -170,6 +177,8 @@ def _serialise(value: Any) -> Any:
             return list(map(_serialise, value))
         case float():
             return finite_or_none(float(value))
+        case KeyPath():
+            return to_former_path(str(value))
         case date() | str():
             return str(value)
         case _ if is_dataclass(value):

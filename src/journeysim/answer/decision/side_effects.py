@@ -46,8 +46,8 @@ def _find_price_change(card: Scorecard, option: OptionResult) -> Iterator[Findin
             is_too_high=card.compute_max_price_rise(option) > MAX_MEASURED_PRICE_RISE,
         )
         segment = max(changes, key=lambda name: abs(changes[name]))
-        sold = card.definitions[option.name].journey.segments[segment].sold * (1 + changes[segment])
-        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sold:.3g}")
+        sales = card.definitions[option.name].journey.segments[segment].sales_factor * (1 + changes[segment])
+        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sales:.3g}")
 
 
 def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
@@ -82,7 +82,7 @@ def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
 def _closes_a_branch(option: Option) -> bool:
     """Return whether an option permanently closes some, but not all, of our branches."""
     branches = () if option.market is None else option.market.banks[OURS].branches
-    return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
+    return 0 < sum(branch.journey.arrivals.volume_factor == 0 for branch in branches) < len(branches)
 
 
 def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Finding]:

@@ -17,6 +17,7 @@ import numpy as np
 from journeysim.answer.estimates.comparison import NPV, OptionComparer
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.uncertainty import GainDistribution
+from journeysim.journey import to_former_path
 from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (
@@ -27,7 +28,7 @@ from journeysim.market.projection.programme_controls import (
 from journeysim.statistics import paired_difference
 from journeysim.units import FloatArray
 
-_FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
+_FULL_EFFECT = {"churn_factor": 0.0, "win_back": 1.0, "referral_conversion_rate": 1.0, "stars": 4.0}
 """The largest possible effect of each kind of programme."""
 
 
@@ -120,7 +121,7 @@ class BreakEven:
             "npv_without_effect": float(self.npv_without_effect.mean()),
             "programmes": {
                 name: {
-                    "effect": each.effect,
+                    "effect": to_former_path(each.effect, "Programme"),
                     "assumed": each.size,
                     **{
                         key: None
@@ -168,5 +169,5 @@ def _find_break_even(
         (comparer.sample(option, metric) - baseline_npv).values,
         (comparer.sample(option, metric, *WITHOUT_EFFECT) - baseline_npv).values,
         with_terminal_value,
-        comparer.run.scenario.worlds,
+        comparer.run.scenario.parameter_sampling,
     )

@@ -28,7 +28,7 @@ from journeysim.answer.estimates.results import (
     compute_contrasts,
     summarise_options,
 )
-from journeysim.journey import Journey, get_nested, split_path, to_current_path
+from journeysim.journey import Journey, get_nested, look_up_key, split_path, to_former_data
 from journeysim.language import get_translations, translate_name, use_language
 from journeysim.metric_table import to_former_metric
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
@@ -196,15 +196,17 @@ class ComparedRun(RunData):
         The first column is ``option``, so the table can be joined with `summary`. If an option does not set a
         path, the cell holds the map's value. Values other than numbers and text are encoded as JSON.
         """
-        written = self.scenario.resolved["options"]
+        written = self.scenario.settings["options"]
         changes = {
             option.name: written.get(option.name, {}).get("set", {}) for option in self.scenario.options
         }
         paths = dict.fromkeys(path for values in changes.values() for path in values)
         maps = [option.journey for option in self.scenario.options]
         columns = {
-            self.scenario.written_paths.get(path) or to_current_path(path): [
-                value if value is None or isinstance(value, str | int | float) else json.dumps(value)
+            self.scenario.written_paths.get(path, path): [
+                value
+                if value is None or isinstance(value, str | int | float)
+                else json.dumps(to_former_data(value, look_up_key(".Change", path).section))
                 for value in (
                     values[path] if path in values else _get_map_value(journey, path)
                     for values, journey in zip(changes.values(), maps, strict=True)

@@ -175,7 +175,7 @@ class OptionComparer:
                 parameter_samples,
                 is_significant=self.get_comparison(option, metric).real,
                 is_money_only=is_money_only,
-                sampling=self.run.scenario.worlds,
+                sampling=self.run.scenario.parameter_sampling,
             )
         return self._gain_distributions[option.name, metric]
 
@@ -188,7 +188,7 @@ class OptionComparer:
 
         Parameters that affect only money cannot explain customer numbers.
         """
-        ranges = self.run.scenario.behaviour.behaviour.worlds
+        ranges = self.run.scenario.behaviour.behaviour.parameter_sampling
         return parameter_samples.drop(
             [name for name, paths in ranges.items() if affects_only_money(paths)], strict=False
         )
@@ -333,7 +333,7 @@ class OptionComparer:
         The option must make all the changes that the event makes. The changes must apply over the same
         period.
         """
-        written = self.run.scenario.resolved["options"]
+        written = self.run.scenario.settings["options"]
         ours, others = (written.get(each.name, {}) for each in (option, event))
         changes, removed = others.get("set", {}), others.get("remove", ())
         return (

@@ -16,7 +16,6 @@ import polars as pl
 
 from journeysim.compiled import two_sided_p
 from journeysim.errors import format_shell_command
-from journeysim.journey import to_current_path
 from journeysim.language import gettext_noop
 from journeysim.market import HYPERCUBE_SIZE
 from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_NAME
@@ -116,8 +115,8 @@ def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
     """
     guide = PARAMETER_GUIDES.get(name)
     if guide is None:
-        path = next(iter(scenario.behaviour.behaviour.worlds[name]))
-        return ParameterGuide(name, to_current_path(f"behaviour.{path}"), "NUMBER")
+        path = next(iter(scenario.behaviour.behaviour.parameter_sampling[name]))
+        return ParameterGuide(name, f"behaviour.{path}", "NUMBER")
     segment = next(iter(scenario.baseline_option.journey.segments))
     return replace(guide, key=guide.key.format(segment=segment))
 

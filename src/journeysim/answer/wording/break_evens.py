@@ -9,9 +9,9 @@ from journeysim.answer.wording.figures import FormattedRange
 from journeysim.language import _, gettext_noop
 
 _TEMPLATES = {
-    "churn": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
+    "churn_factor": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
     "win_back": gettext_noop("{option} pays off if it wins back more than {size} of lost customers{range}."),
-    "referral": gettext_noop(
+    "referral_conversion_rate": gettext_noop(
         "{option} pays off if more than {size} of recommendations win a customer{range}."
     ),
     "stars": gettext_noop("{option} pays off if it adds more than {size} stars to a review{range}."),

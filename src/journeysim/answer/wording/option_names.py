@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from journeysim.answer.decision.records import Finding
+from journeysim.journey import to_former_path
 from journeysim.language import translate_name
 
 _WORD = re.compile(r"[\u4e00-\u9fff]|[^\W_\u4e00-\u9fff]+")
@@ -32,7 +33,8 @@ def is_self_explanatory(name: str, changes: Sequence[Finding]) -> bool:
     shown = translate_name(name).lower()
     if groups := [change.facts["group"] for change in changes if "group" in change.facts]:
         return _mentions(shown, groups) and bool(_QUANTITY.search(shown))
-    parts = (part for change in changes for fact in change.facts.values() for part in str(fact).split("."))
+    facts = [str(fact) for change in changes for fact in change.facts.values()]
+    parts = (part for fact in facts for path in (fact, to_former_path(fact)) for part in path.split("."))
     explaining = _EMPTY_WORDS.sub(" ", shown)
     return _mentions(explaining, parts) or len(_WORD.findall(explaining)) >= _MIN_EXPLAINING_WORDS
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.wording.figures import format_need
-from journeysim.journey import split_path, to_current_path
+from journeysim.journey import split_path
 from journeysim.journey.schema.patches import ADD_DURATION
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, get_language, gettext_noop
@@ -102,7 +102,7 @@ def describe_setting(path: str, value: Any, to: str = "") -> str:
     sign, amount = _split_relative_change(value)
     text = None if subject is None else _format_value(amount, parts[-1])
     if text is None:
-        return f"{to_current_path(path)}: {str(value).lower() if isinstance(value, bool) else value}"
+        return f"{path}: {str(value).lower() if isinstance(value, bool) else value}"
     templates = {
         "": _("{key} set to {value}"),
         "+": _("{key} up by {value}"),
@@ -113,12 +113,12 @@ def describe_setting(path: str, value: Any, to: str = "") -> str:
 
 def name_setting(path: str, to: str = "") -> str:
     """Return the words for a path, or else the path as it can be typed."""
-    return _find_subject(path, to)[0] or to_current_path(path)
+    return _find_subject(path, to)[0] or path
 
 
 def _find_subject(path: str, to: str) -> tuple[str | None, list[str]]:
     """Return the words for a path, or None if there are none, and the keys of the path."""
-    parts = split_path(to_current_path(path).removeprefix("journey."))
+    parts = split_path(path.removeprefix("journey."))
     for pattern, subject in _SUBJECTS.items():
         keys = pattern.split(".")
         if len(keys) == len(parts) and all(key in ("*", part) for key, part in zip(keys, parts, strict=True)):

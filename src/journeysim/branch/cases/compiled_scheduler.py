@@ -290,7 +290,7 @@ def _list_file_steps(cases: CompiledCases, today: ScheduledDay, work: StructArra
             groups[group],
             ending if ending is None or ending in plan.outcome_names else BUILT_IN_OUTCOMES[-1],
         )
-        rows.append(FileStep(today.day.number, today.day.date, *who, name, *minutes[:2], *how))
+        rows.append(FileStep(today.day.number, today.day.date, *who, name, minutes[0], minutes[1], *how))
     return rows
 
 

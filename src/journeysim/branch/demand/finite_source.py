@@ -46,7 +46,7 @@ def draw_population_arrivals(
     """
     begins = np.array([count_prior_open_ticks(journey, day) for day in days], dtype=np.int64)
     opened = plan.day.closes - plan.day.opens
-    until = ceil((begins[-1] + opened) * plan.scale)
+    until = ceil((begins[-1] + opened) * plan.volume_factor)
     numbers = np.rint(np.cumsum([0.0, *plan.segment_share]) * population.count).astype(np.int64).tolist()
     day_number = np.array([day.number for day in days], dtype=np.int64)
     parts = []
@@ -58,7 +58,7 @@ def draw_population_arrivals(
         return_ticks = np.stack(
             draw_machine_transitions(name, (away, _ZERO_DURATION), end - first, until, streams)
         )[:, ::2]
-        opening_time = np.rint(return_ticks / plan.scale).astype(np.int64)
+        opening_time = np.rint(return_ticks / plan.volume_factor).astype(np.int64)
         day = np.searchsorted(begins, opening_time, side="right") - 1
         number, cycle = np.nonzero((day >= 0) & (opening_time < begins[day] + opened))
         day, tick = day[number, cycle], opening_time[number, cycle]

@@ -35,7 +35,7 @@ def classify_dates(
     """
     calendar, open_dates = journey.calendar, [day for day in dates if journey.hours_on(day) is not None]
     terms = dict.fromkeys(
-        term for key in (*extra_keys, *journey.day_keys) for term in parse_day_terms(key, journey.days)
+        term for key in (*extra_keys, *journey.day_keys) for term in parse_day_terms(key, journey.day_types)
     )
     single = [term for term in terms if _DATE_PATTERN.fullmatch(term)]
     words = [term for term in terms if term not in single and not is_weekday_term(term)]

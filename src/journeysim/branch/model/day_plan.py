@@ -353,7 +353,7 @@ def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, .
     plan = _intern_day_plan(
         hours.spans, hours.at_close == "serve", rates, rosters, full_rosters, tickets, outside
     )
-    if arrivals.scale == 0 and arrivals.appointments is None and arrivals.population is None:
+    if arrivals.volume_factor == 0 and arrivals.appointments is None and arrivals.population is None:
         # A branch with no arrivals counts as closed, so its staff are not paid.
         empty_schedule = ServerSchedule((plan.opens,), (0,))
         return replace(
@@ -488,13 +488,13 @@ _DEFAULT_DAYS, _MIN_OPEN_DAYS = 28, 20
 
 
 def list_open_days(
-    journey: Journey, first_day: date, days: int | None = None, closed: Collection[date] = ()
+    journey: Journey, start_date: date, days: int | None = None, closed: Collection[date] = ()
 ) -> tuple[OpenDay, ...]:
     """Return the open days of one replication.
 
     Parameters
     ----------
-    first_day : the first date of the calendar. Recorded arrivals start on the log's first date instead.
+    start_date : the first date of the calendar. Recorded arrivals start on the log's first date instead.
     days : number of open days. None means all dates of the log or, for generated arrivals, at least 4 whole
         weeks with at least 20 open days.
     closed : dates on which the branch is closed.
@@ -520,7 +520,7 @@ def list_open_days(
         return number % 7 == 0 and number >= _DEFAULT_DAYS and len(opened) >= _MIN_OPEN_DAYS
 
     while not has_enough_days() and since_open <= _MAX_SEARCH_DAYS:
-        day = first_day + timedelta(days=number)
+        day = start_date + timedelta(days=number)
         if day not in closed and is_open(journey, day):
             opened.append(OpenDay(number, day))
             since_open = 0

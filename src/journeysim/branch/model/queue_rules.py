@@ -27,8 +27,8 @@ class LineRules:
     # area_capacity, seats: the limits of that waiting area
     area_capacity: int = NEVER
     seats: int = NEVER
-    calls: tuple[int, ...] = ()  # by turn of the calling ratio, the number of customers called in a row
-    turn_of_class: tuple[int, ...] = ()  # by customer class, the index into ``calls``
+    call_ratio: tuple[int, ...] = ()  # by turn of the calling ratio, the number of customers called in a row
+    turn_of_class: tuple[int, ...] = ()  # by customer class, the index into ``call_ratio``
     no_show_time: int = 0
     callback_after: int = NEVER
     callback_probability: float = 0.0
@@ -87,8 +87,8 @@ def _compile_line(journey: Journey, name: str) -> LineRules:
         area=-1 if area_name is None else list(journey.waiting_areas).index(area_name),
         area_capacity=NEVER if area is None or area.capacity is None else area.capacity,
         seats=NEVER if area is None or area.seats is None else area.seats,
-        calls=tuple((queue.calls or {}).values()),
-        turn_of_class=tuple(journey.find_call_turn(name, *each) for each in classes if queue.calls),
+        call_ratio=tuple((queue.call_ratio or {}).values()),
+        turn_of_class=tuple(journey.find_call_turn(name, *each) for each in classes if queue.call_ratio),
         no_show_time=to_ticks(queue.no_show_time_min),
         callback_after=NEVER if callback is None else to_ticks(callback.after_min),
         callback_probability=0.0 if callback is None else callback.probability,

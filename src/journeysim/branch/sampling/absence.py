@@ -43,7 +43,7 @@ def rosters_after_absence(
     The rosters by group (machines excluded) and day, or an empty dictionary if the map has no sickness.
     """
     groups = [name for name, group in journey.staff.items() if group.kind == "person"]
-    if not any(journey.staff[name].sick for name in groups):
+    if not any(journey.staff[name].sickness_rate for name in groups):
         return {}
     get_absentees = _make_absentee_lookup(journey, days[0], streams)
 
@@ -60,7 +60,7 @@ def draw_outside_rosters(
     journey: Journey, planned: Sequence[OutsideRoster], day: OpenDay, streams: RandomStreams
 ) -> Sequence[OutsideRoster]:
     """Return a day's shifts outside the opening hours without the employees who are off sick."""
-    if not any(group.sick for group in journey.staff.values()):
+    if not any(group.sickness_rate for group in journey.staff.values()):
         return planned
     names, get_absentees = list(journey.staff), _make_absentee_lookup(journey, day, streams)
 
@@ -100,7 +100,7 @@ def _draw_absentees(
     uniforms = streams.uniforms("sick", DrawId.of(numbers, tags, np.full(len(all_staff), number)))
     absent: dict[str, set[StaffMemberId]] = {name: set() for name in groups}
     for (name, person), u in zip(all_staff, uniforms.tolist(), strict=True):
-        if u < (journey.staff[name].sick or 0):
+        if u < (journey.staff[name].sickness_rate or 0):
             absent[name].add(person)
     for name in groups:
         if people[name] and len(absent[name]) == len(people[name]):

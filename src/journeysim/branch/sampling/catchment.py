@@ -113,7 +113,7 @@ class Catchment:
         Sampling all visits from the whole catchment would add random variation to that already in the log,
         which would inflate the waits.
         """
-        scale = plan.scale * self.members_per_customer
+        scale = plan.volume_factor * self.members_per_customer
         points = replay_candidates(plan, days, streams, log, self.branch_name, scale)
         copy, row = np.divmod(points.order, log.minute.size)
         customers = self.customer_share[points.segment]

@@ -73,7 +73,7 @@ class TouchpointDurations:
 
     first_stream: int  # index of the first of its `STEP_STREAMS`
     # service, wrap_up, patience: by class, the index of the distribution or `NO_DURATION`
-    service: list[int]
+    service_time: list[int]
     wrap_up: list[int]
     patience: list[int]
 
@@ -198,12 +198,12 @@ class Draws:
         durations, keys = point_durations[touchpoint], self._key_cache[occurrence]
         stream_suffix = f"{self.plan.touchpoints[touchpoint]}\0{occurrence}"
         service, wrap_up = (
-            self._draw_ticks(table, keys, each) for each in (durations.service, durations.wrap_up)
+            self._draw_ticks(table, keys, each) for each in (durations.service_time, durations.wrap_up)
         )
         if occurrence == 0 and touchpoint in self.service_quantiles:
             quantile = self.service_quantiles[touchpoint]
             recorded = np.flatnonzero(~np.isnan(quantile))
-            number = np.array(durations.service)[self.customer_class[recorded]]
+            number = np.array(durations.service_time)[self.customer_class[recorded]]
             service[recorded] = array_to_ticks(look_up_minutes(table, number, quantile[recorded]))
         return StepDraws(
             service=np.minimum(service, MAX_DURATION_TICKS),
@@ -211,7 +211,7 @@ class Draws:
                 self._has_duration(durations.wrap_up), np.minimum(wrap_up, MAX_DURATION_TICKS), 0
             ),
             patience=self._draw_ticks(table, keys, durations.patience),
-            fails=self._draw_bernoulli(f"failure\0{stream_suffix}", point.fails),
+            fails=self._draw_bernoulli(f"failure\0{stream_suffix}", point.failure_rate),
             balks=self._draw_bernoulli(f"balking\0{stream_suffix}", self._get_balk_probability(point)),
             destination=self._draw_destinations(f"route\0{stream_suffix}", point),
         )
@@ -285,7 +285,7 @@ def _compile_durations(names_and_plans: IdentityKey) -> tuple[DurationTable, tup
     table, durations = DurationTable(), []
     for name, point in zip(*names_and_plans.objects, strict=True):
         first, *_ = [table.add_stream(f"{stream}\0{name}\0") for stream in STEP_STREAMS]
-        quantities = (point.service, point.wrap_up, point.patience)
+        quantities = (point.service_time, point.wrap_up, point.patience)
         numbers = [table.add_by_class(by_class, stream) for stream, by_class in enumerate(quantities, first)]
         durations.append(TouchpointDurations(first, *numbers))
     return table, tuple(durations)

@@ -161,7 +161,7 @@ def _fit_ratio(
             f"{files}: 95% confidence interval around {ratio.value:.3f}; {ratio.leavers} departures",
             lazy_format(sentence, ratio.value, ratio.low, ratio.high, ratio.leavers),
         ),
-        FittedParameter("leaving.hazard_ratio_source", source, files, ""),
+        FittedParameter("churn.hazard_ratio_source", source, files, ""),
     ]
     if source == "table":
         sentence = gettext_noop(

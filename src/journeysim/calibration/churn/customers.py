@@ -42,7 +42,7 @@ from journeysim.calibration.churn.wait_ratio import WaitRatio
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.errors import InputError
 from journeysim.guesses import hint_at_arguments
-from journeysim.journey import accept_either_name, to_current_path
+from journeysim.journey import accept_either_name
 from journeysim.language import join_with_commas, lazy_format, translate_lazy
 from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
 from journeysim.tables import parse_date_order
@@ -120,8 +120,7 @@ class CustomerFit(Mapping[str, Any]):
         """Return the estimates and how the tables were read as plain data, as ``--json`` prints them."""
         return {
             "estimates": [
-                {"key": to_current_path(each.path, "Behaviour"), "value": each.value, "source": each.source}
-                for each in self.found
+                {"key": each.key, "value": each.value, "source": each.source} for each in self.found
             ],
             "recorded_churn": self.recorded_churn,
             "segments": [*map(asdict, self.segments)],
@@ -264,8 +263,8 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
     found, notes, survival, recorded = dict[str, FittedParameter](), list[str](), None, None
     warnings, caveat = [warning for each in records for warning in each.warnings], ""
     if any(table.lost.any() for table in tables):
-        fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.leaving))
-        found = {parameter.path: parameter for parameter in describe_fit(fit, list_sources(by_age))}
+        fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.churn))
+        found = {parameter.key: parameter for parameter in describe_fit(fit, list_sources(by_age))}
         survival = fit.compare_survival()
         notes += describe_agreement(fit, survival)
         warnings += warn_about_fit(fit, survival)
@@ -274,13 +273,13 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
         level = pool_tables([table for each in by_period or by_age for table in each.tables])
         recorded = to_annual_churn(level.estimate_hazard())
         if by_period:
-            found["leaving.per_year"] = estimate_annual_churn(level, list_sources(by_period))
+            found["churn.annual_rate"] = estimate_annual_churn(level, list_sources(by_period))
         else:
             notes.insert(0, describe_recorded_churn(level, recorded))
         if caveat := warn_about_departures(level):
             warnings.insert(0, caveat)
         warnings += warn_about_level(recorded, recorded if by_period else fit.curve.annual_churn)
-    found |= {parameter.path: parameter for parameter in estimate_surveys(records)}
+    found |= {parameter.key: parameter for parameter in estimate_surveys(records)}
     if not found:
         hint = (
             "provide one row per month, with the customers at its start and end and the accounts closed; or "

@@ -12,6 +12,7 @@ from journeysim.calibration.churn.life_tables import LifeTable, pool_tables, to_
 from journeysim.calibration.churn.period_totals import UNKNOWN_YEAR
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
+from journeysim.journey import to_former_path
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import LIFETIME_MONTHS, MAX_SPREAD, MONTHS_PER_YEAR
 from journeysim.statistics import estimate_mean, ratio_of_means
@@ -29,10 +30,15 @@ _MIN_INTERVAL_DEPARTURES = 10
 class FittedParameter:
     """A parameter of customer behaviour, such as annual churn, estimated from the bank's own data."""
 
-    path: str  # such as ``leaving.per_year``
+    key: str  # such as ``churn.annual_rate``
     value: float | str  # the value to write to the behaviour
     source: str  # the evidence, for the comment in the behaviour file
     sentence: str  # the estimate and its evidence as a sentence for the user; can be empty
+
+    @property
+    def path(self) -> str:
+        """The key under its former name."""
+        return to_former_path(self.key, "Behaviour")
 
 
 @dataclass(frozen=True)
@@ -87,7 +93,7 @@ def estimate_annual_churn(table: LifeTable, files: str) -> FittedParameter:
         sentence = lazy_format(sentence, share, low, high, basis)
     else:
         sentence = lazy_format("Annual churn is {:.1%}, based on {}.", share, basis)
-    return FittedParameter("leaving.per_year", round(min(share, 0.9999), 4), source, sentence)
+    return FittedParameter("churn.annual_rate", round(min(share, 0.9999), 4), source, sentence)
 
 
 def _describe_span(start: FloatArray, end: FloatArray) -> str:
@@ -159,7 +165,7 @@ def describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
         "last {} years ({})."
     )
     yield FittedParameter(
-        "leaving.per_year",
+        "churn.annual_rate",
         round(min(curve.annual_churn, 0.9999), 4),
         f"{source}; {interval}; assumption: the same number joined in each year",
         lazy_format(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
@@ -170,7 +176,7 @@ def describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
             "A new customer is {:.2f} times as likely to switch banks as the same customer is later on ({})."
         )
         text = lazy_format(sentence, curve.newcomer, interval)
-        yield FittedParameter("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
+        yield FittedParameter("churn.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
     if fit.has_spread:
         bounds = fit.compute_interval(lambda curve: curve.variance, MAX_SPREAD**2)
         spread = math.sqrt(curve.variance)
@@ -180,7 +186,7 @@ def describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
             "customers are alike ({})."
         )
         text = lazy_format(sentence, spread, interval)
-        yield FittedParameter("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
+        yield FittedParameter("churn.heterogeneity", round(spread, 3), f"{source}; {interval}", text)
 
 
 def describe_recorded_churn(table: LifeTable, churn: float) -> str:

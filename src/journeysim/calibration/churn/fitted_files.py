@@ -18,15 +18,12 @@ from journeysim.answer import estimate_customers
 from journeysim.errors import InputError
 from journeysim.files import to_yaml, write_atomically
 from journeysim.journey import (
-    choose_former,
     choose_like,
     load_journey,
     parse_document,
     read_document,
     respell_text,
     sanitise_name,
-    to_current_data,
-    to_current_path,
 )
 from journeysim.language import Language, lazy_format, translate_lazy, use_language
 from journeysim.market import (
@@ -72,8 +69,8 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     """
     text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
     try:
-        # Edit under the names that the code uses, and then restore the file's own spelling.
-        spelling, text = choose_like(parse_document(text, str(path))), respell_text(text, choose_former)
+        # Edit under the current names, and then restore the file's own spelling.
+        spelling, text = choose_like(parse_document(text, str(path))), respell_text(text)
         for parameter in fit.found:
             text = _set_parameter(text, parameter)
         text = respell_text(text, spelling)
@@ -91,7 +88,7 @@ def _set_parameter(text: str, parameter: FittedParameter) -> str:
     The parameter's line is replaced, or a line is added to its section.
     """
     document, lines = parse_document(text, "behaviour"), text.splitlines()
-    section, key = parameter.path.split(".")
+    section, key = parameter.key.split(".")
     value = parameter.value if isinstance(parameter.value, str) else f"{parameter.value:g}"
     line = f"{f'  {key}: {value}':<33} # {parameter.source}"
     if (section, key) in document.marks:
@@ -111,7 +108,7 @@ def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
     text = (
         _SCENARIO_HEADER
         + (_MAP_NOTE if fit.journey else _EXAMPLE_NOTE)
-        + to_yaml(to_current_data(_build_scenario(fit, behaviour), "ScenarioFile"))
+        + to_yaml(_build_scenario(fit, behaviour))
     )
     text = re.sub(r"(?:\n  - \d+)+", lambda tenures: _to_flow_list(tenures[0].split()[1::2]), text)
     paths = (behaviour.with_name(f"{behaviour.stem}-scenario{f'-{n}' * (n > 1)}.yaml") for n in count(1))
@@ -188,11 +185,7 @@ def customers_text(
             for parameter in listed
             if "assumption" in parameter.source and parameter.path not in fit.parameters
         ]
-        churn_assumed = [
-            to_current_path(path, "Behaviour").split(".")[1]
-            for path in assumed
-            if path.startswith("leaving.")
-        ]
+        churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("churn.")]
         assumed_note = lazy_format("{} of its {} parameters are still assumptions", len(assumed), len(listed))
         assumed_note = (
             lazy_format("{}; the assumed churn parameters are: {}", assumed_note, ", ".join(churn_assumed))

@@ -70,7 +70,7 @@ class TouchpointFit:
     """The estimated queue, service times and routing of one service point, such as a counter."""
 
     line: str | None  # queue in which customers wait; None if there is no waiting and no server
-    service: Mapping[str, Mapping[str, ServiceFit]]  # service times by need and then by segment
+    service_time: Mapping[str, Mapping[str, ServiceFit]]  # service times by need and then by segment
     after: ServiceFit | None  # wrap-up time after the customer has left; None if there is none
     route: RoutingFit  # where customers go next
     keeps_server: frozenset[str] = frozenset()  # touchpoints to which the server follows the customer
@@ -78,7 +78,9 @@ class TouchpointFit:
     @property
     def has_service_times(self) -> bool:
         """Whether the service time at a service point was measured rather than assumed."""
-        return any(part.fitted.mean_s.n for of_need in self.service.values() for part in of_need.values())
+        return any(
+            part.fitted.mean_s.n for of_need in self.service_time.values() for part in of_need.values()
+        )
 
 
 @dataclass(frozen=True)
@@ -174,7 +176,7 @@ def fit_branch(
     lines_served = {name: frozenset(lines) for name, lines in groups.items()}
     presence = infer_presence(rules.append_no_show_calls(steps), lines_served, *days.span_s)
     # A calling ratio explains the order of a queue, which would otherwise be mistaken for a head start.
-    without_ratio = steps.with_columns(line=pl.when(~pl.col("line").is_in([*rules.calls])).then("line"))
+    without_ratio = steps.with_columns(line=pl.when(~pl.col("line").is_in([*rules.call_ratio])).then("line"))
     priority_fit = infer_priorities(without_ratio)
     waited = steps.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_not_null())
     no_reneging = find_non_reneging_lines(waited)
@@ -361,7 +363,7 @@ def _fit_touchpoints(steps: pl.DataFrame, rules: QueueRules) -> dict[str, Touchp
     return {
         name: TouchpointFit(
             line=next(iter(part["line"].drop_nulls().unique().sort().to_list()), None),
-            service=fit_service_by_need(part) or _assume_service(steps),
+            service_time=fit_service_by_need(part) or _assume_service(steps),
             after=after.get(name),
             route=fit_routing(part) if has_routes else RoutingFit(),
             keeps_server=frozenset(part["kept_for"].drop_nulls()) if has_routes else frozenset(),
@@ -435,7 +437,7 @@ def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str
         if name in touchpoints
         and any(
             service.fitted.family != "constant" or service.short
-            for of_need in place.service.values()
+            for of_need in place.service_time.values()
             for service in of_need.values()
         )
     }
@@ -474,7 +476,7 @@ def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping
         at_touchpoint = tickets.filter(pl.col("place") == touchpoint).unique(
             "visit", keep="first", maintain_order=True
         )
-        lengths = _compute_service_quantiles(at_touchpoint, fit.places[touchpoint].service).rename(
+        lengths = _compute_service_quantiles(at_touchpoint, fit.places[touchpoint].service_time).rename(
             {"shorter": column}
         )
         table = table.join(lengths, on="visit", how="left", maintain_order="left")

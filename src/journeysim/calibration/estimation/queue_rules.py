@@ -20,7 +20,7 @@ class QueueRules:
     The rules are calling ratios, the time lost per no-show, and faster work while the queue is long.
     """
 
-    calls: Mapping[str, CallingRatioFit] = field(default_factory=dict)
+    call_ratio: Mapping[str, CallingRatioFit] = field(default_factory=dict)
     no_show_s: Mapping[str, IntervalEstimate] = field(default_factory=dict)
     speed_ups: Mapping[str, SpeedUpFit] = field(default_factory=dict)
 
@@ -42,7 +42,7 @@ class QueueRules:
     @property
     def keys(self) -> frozenset[tuple[str, str]]:
         """The queue rules that were detected in a log, as pairs of YAML key and queue name."""
-        found = {"calls": self.calls, "no_show_time": self.no_show_s, "speeds_up": self.speed_ups}
+        found = {"calls": self.call_ratio, "no_show_time": self.no_show_s, "speeds_up": self.speed_ups}
         return frozenset((key, line) for key, lines in found.items() for line in lines)
 
     def append_no_show_calls(self, steps: pl.DataFrame) -> pl.DataFrame:

@@ -65,7 +65,7 @@ class RoutingFit:
     """An estimate of where customers go after leaving one service point."""
 
     ways: tuple[RouteRuleFit, ...] = ()  # routing rules; the last applies to all remaining customers
-    fails: IntervalEstimate | None = None  # share of services that failed
+    failure_rate: IntervalEstimate | None = None  # share of services that failed
     # The most common destination after failure, abandonment, balking or rejection, under the map's key for
     # each. Omitted if most of those customers leave.
     otherwise: Mapping[str, str] = field(default_factory=dict)
@@ -152,7 +152,7 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
     turned = {f"if_{what}": steps.filter(pl.col("turned") == what) for what in ("balked", "rejected")}
     to = {
         key: _find_commonest_target(part)
-        for key, part in ({"if_failed": failed, "if_reneged": reneged} | turned).items()
+        for key, part in ({"if_failed": failed, "if_abandoned": reneged} | turned).items()
     }
     otherwise = {key: touchpoint for key, touchpoint in to.items() if touchpoint != LEAVE}
     return RoutingFit(rules, fails, otherwise, cut_short)

@@ -46,7 +46,6 @@ from journeysim.journey import (
     group_weekdays,
     look_up_key,
     parse_leniently,
-    respell_text,
 )
 from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
@@ -121,14 +120,16 @@ def write_trust(path: Path, trust: Trust) -> None:
         The map's sections do not each start on their own line.
     """
     text = path.read_bytes().decode("utf-8-sig")
-    key = choose_like(parse_leniently(text, str(path))[0])(("trust",), look_up_key("Journey", "trust"))
+    key = choose_like(parse_leniently(text, str(path))[0])(
+        ("validation_status",), look_up_key("Journey", "validation_status")
+    )
     (written,) = _build_header_entry(key, trust, _(TRUST_TEXTS[trust])).format_lines()
     new, count = re.subn(rf"(?m)^([\"']?){key}\1 *:[^\r\n]*", lambda _: written, text, count=1)
     if not count:
         line_end = "\r\n" if "\r\n" in text else "\n"
         new = line_end.join([text.rstrip(), written, ""])
     document, problems = parse_leniently(new, str(path))
-    if problems or document.data.get("trust") != trust:
+    if problems or document.data.get("validation_status") != trust:
         raise InputError.at(
             str(path), "a map with each section on its own line is required", "", f"{key}: {trust}"
         )
@@ -147,8 +148,8 @@ class MapRenderer:
     sources: Sequence[str]  # names of the logs
     stem: str  # prefix of the data file names
     has_recorded_days: bool  # whether the map holds the recorded days as well as the typical day
-    trust: Trust | None
-    rating: IntervalEstimate | None
+    validation_status: Trust | None
+    observed_satisfaction: IntervalEstimate | None
 
     def __str__(self) -> str:
         sections = [
@@ -161,7 +162,7 @@ class MapRenderer:
         sections += [self._build_recorded()] if self.has_recorded_days else []
         sections += [self._build_queues(), self._build_touchpoints(), *build_outcome_sections(self.fit)]
         entries = [*self._build_header(), *(replace(one, above=["", *one.above]) for one in sections)]
-        return respell_text(format_map(entries))
+        return format_map(entries)
 
     def _format_comment(self, *sentences: str) -> list[str]:
         """Format sentences as full-line comments."""
@@ -199,18 +200,22 @@ class MapRenderer:
                 "country", fit.days.country, _("its public holidays apply wherever the map says holiday")
             )
         yield _build_header_entry("assumed", "[]", _("arrivals and service times were measured, not assumed"))
-        if self.trust is not None:
-            yield _build_header_entry("trust", self.trust, _(TRUST_TEXTS[self.trust]))
+        if self.validation_status is not None:
+            yield _build_header_entry(
+                "validation_status", self.validation_status, _(TRUST_TEXTS[self.validation_status])
+            )
         if fit.limitations:
             reasons = [
                 line for kind in fit.limitations for line in self._format_comment(_(LIMITATION_TEXTS[kind]))
             ]
             yield make_entry("limitations", f"[{', '.join(fit.limitations)}]", above=reasons)
-        if self.rating is not None:
+        if self.observed_satisfaction is not None:
             note = _("share satisfied, from the ratings of {:,} of the branch's customers").format(
-                self.rating.n
+                self.observed_satisfaction.n
             )
-            yield _build_header_entry("rating", f"{self.rating.value:.4f}", note)
+            yield _build_header_entry(
+                "observed_satisfaction", f"{self.observed_satisfaction.value:.4f}", note
+            )
 
     def _build_hours(self) -> MapEntry:
         days, note = self.fit.days, _("the half hours in which customers arrived")
@@ -461,7 +466,8 @@ class MapRenderer:
             keys += [make_entry("channel", _("phone"))] if is_by_phone else []
         keys.append(
             make_entry(
-                "service", entries=_build_split_entries("need", place.service, needs, build_by_segment)
+                "service_time",
+                entries=_build_split_entries("need", place.service_time, needs, build_by_segment),
             )
         )
         if place.after is not None:

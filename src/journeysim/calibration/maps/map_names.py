@@ -55,7 +55,7 @@ _SECTION_BY_PATH: dict[tuple[str, ...], str] = {
     ("serves",): "queues",
     **{
         (key,): "touchpoints"
-        for key in ("start", "to", "if_failed", "if_reneged", "if_balked", "if_rejected")
+        for key in ("start", "to", "if_failed", "if_abandoned", "if_balked", "if_rejected")
     },
 }
 """Key path suffixes at which a map uses names, as keys or values, and the section that defines them."""
@@ -81,8 +81,8 @@ def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tup
 
     Each node comes with the section that defines the name.
     """
-    path = tuple(key.former for key in look_up_keys("Journey", path))
-    if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "calls"):
+    path = tuple(key.current for key in look_up_keys("Journey", path))
+    if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "call_ratio"):
         # A calling ratio lists either segments or needs.
         yield from ((key, section) for key, _ in node.value for section in ("segments", "needs"))
         return

@@ -29,9 +29,9 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
     The comment lines that follow the entries are also returned.
     """
     route, keys, above = place.route, list[MapEntry](), list[str]()
-    if route.fails is not None:
-        note = _("{:,} services: {}").format(route.fails.n, format_interval(route.fails, ".4f"))
-        keys.append(make_entry("fails", f"{route.fails.value:.4f}", note))
+    if route.failure_rate is not None:
+        note = _("{:,} services: {}").format(route.failure_rate.n, format_interval(route.failure_rate, ".4f"))
+        keys.append(make_entry("failure_rate", f"{route.failure_rate.value:.4f}", note))
     keys += [make_entry(key, format_yaml_key(to)) for key, to in route.otherwise.items()]
     if route.cut_short:
         sentence = _("no customers return after the records end; the records are too short to tell.")

@@ -31,7 +31,6 @@ from journeysim.calibration.maps.queue_entries import (
     list_newly_hurried_touchpoints,
 )
 from journeysim.journey import (
-    choose_former,
     choose_like,
     get_nested,
     parse_leniently,
@@ -47,7 +46,7 @@ from journeysim.journey.yaml.editor import (
     parse_entries,
 )
 
-_ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
+_ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "service_time", "wrap_up"})
 """Mappings whose keys must be merged as a unit, such as the days of a week or a distribution's parameters."""
 _ROSTER_KEYS = ("count", "shifts")
 """The keys of a staff group that define its roster."""
@@ -101,14 +100,14 @@ def merge_map(
     """
 
     def prepare(text: str) -> str:
-        return rename_in_map(respell_text(text, choose_former), {"needs": renamed_needs or {}})
+        return rename_in_map(respell_text(text), {"needs": renamed_needs or {}})
 
     def spell(path: str) -> str:
         return ".".join(map(str, document.spell(tuple(path.split(".")))))
 
     document, base = parse_leniently(edited_text, "")[0], base_text and prepare(base_text)
-    merge = _merge_texts(base, prepare(edited_text), respell_text(fitted_text, choose_former), wages)
-    merge.text, merge.written = respell_text(merge.text, choose_like(document)), respell_text(merge.written)
+    merge = _merge_texts(base, prepare(edited_text), fitted_text, wages)
+    merge.text = respell_text(merge.text, choose_like(document))
     for paths in (merge.kept, merge.left_out, merge.hurried, merge.renewed):
         paths[:] = map(spell, paths)
     merge.apart = [(spell(path), own, fitted) for path, own, fitted in merge.apart]
@@ -161,7 +160,7 @@ def _merge_texts(
             entries[section] = _normalise_shares(entries[section], section, merge.kept)
     merge.text = format_map(_restore_referenced(entries, edited).values(), edited.below)
     for name in list_newly_hurried_touchpoints(edited, parse_entries(merge.text)):
-        service = f"touchpoints.{name}.service"
+        service = f"touchpoints.{name}.service_time"
         if any(f"{path}.".startswith(f"{service}.") or path == f"touchpoints.{name}" for path in merge.kept):
             merge.hurried.append(service)
     return merge
@@ -225,10 +224,10 @@ def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
 
     Otherwise, the merge would mistake the rating for an edit by the user.
     """
-    entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
-    if "trust" in edited.entries:
-        above = base.entries.get("trust", MapEntry()).above
-        entries["trust"] = replace(edited.entries["trust"], above=above)
+    entries = {key: entry for key, entry in base.entries.items() if key != "validation_status"}
+    if "validation_status" in edited.entries:
+        above = base.entries.get("validation_status", MapEntry()).above
+        entries["validation_status"] = replace(edited.entries["validation_status"], above=above)
     return replace(base, entries=entries)
 
 

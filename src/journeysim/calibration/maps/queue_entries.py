@@ -49,10 +49,10 @@ def _build_rule_entries(fit: BranchFit, line: str) -> Iterator[MapEntry]:
 
     The rules are the queue's calling ratio and the time lost per no-show.
     """
-    if ratio := fit.queue_rules.calls.get(line):
+    if ratio := fit.queue_rules.call_ratio.get(line):
         calls = ", ".join(f"{format_yaml_key(name)}: {count}" for name, count in ratio.calls.items())
         note = _("explains {:.0%} of {:,} decisions on whom to serve next")
-        yield make_entry("calls", f"{{{calls}}}", note.format(ratio.explained_share, ratio.choices))
+        yield make_entry("call_ratio", f"{{{calls}}}", note.format(ratio.explained_share, ratio.choices))
     if lost := fit.queue_rules.no_show_s.get(line):
         note = _("from {:,} tickets of customers who had left; {} s").format(
             lost.n, format_interval(lost, ".0f")
@@ -111,11 +111,11 @@ def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntr
         if not edited.data.get(section, {}).keys() - base.data.get(section, {}).keys() - recorded:
             continue
         for name, queue in queues.entries.items():
-            calls = queue.entries.get("calls")
+            calls = queue.entries.get("call_ratio")
             if calls is not None and calls.data.keys() <= recorded:
                 value, data = f"{calls.value[:-1]}, {OTHER_TYPES}: 1}}", {**calls.data, OTHER_TYPES: "1"}
                 calls = replace(calls, value=value, data=data)
-                lines[name] = replace(queue, entries={**queue.entries, "calls": calls})
+                lines[name] = replace(queue, entries={**queue.entries, "call_ratio": calls})
     return (
         replace(fitted, entries={**fitted.entries, "queues": replace(queues, entries=lines)})
         if lines
@@ -126,7 +126,8 @@ def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntr
 def list_newly_hurried_touchpoints(edited: MapEntry, merged: MapEntry) -> list[str]:
     """Return the service points whose staff now speed up when queues are long.
 
-    The ``service`` of these touchpoints was the mean time before the merge, and is now the unhurried time.
+    The ``service_time`` of these touchpoints was the mean time before the merge, and is now the unhurried
+    time.
     """
     former_staff = edited.data.get("staff", {})
     queues = {

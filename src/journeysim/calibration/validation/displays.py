@@ -459,7 +459,7 @@ def _estimate_service_ratio(
     """Return the ratio of service times estimated from queue snapshots to those in the journey map."""
     places = fit_displays(snapshots).places
     service_s: Mapping[str, float] = {
-        need: places[need].service[ANY][ANY].fitted.mean_s.value for need in places
+        need: places[need].service_time[ANY][ANY].fitted.mean_s.value for need in places
     }
     weight = [count if need in service_s else 0.0 for need, count in zip(needs, customers, strict=True)]
     map_means = [

@@ -43,7 +43,7 @@ def find_missing_rules(journey: Journey, found: QueueRules) -> tuple[str, ...]:
     Each rule is given by its key, such as ``speeds_up``.
     """
     in_map = {
-        *(("calls", name) for name, queue in journey.queues.items() if queue.calls),
+        *(("calls", name) for name, queue in journey.queues.items() if queue.call_ratio),
         *(("no_show_time", name) for name, queue in journey.queues.items() if queue.no_show_time_min),
         *(
             ("speeds_up", line)

@@ -92,7 +92,7 @@ def _build_entry(file: Path, outcome: _ValidFile | InputError, *, calendar: bool
         if valid.networks:
             entry["networks"] = [*valid.networks]
         if calendar and valid.journey is not None:
-            entry["calendar"] = format_calendar(valid.journey, valid.first_day)
+            entry["calendar"] = format_calendar(valid.journey, valid.start_date)
     return entry | {kind: [*map(vars, found)] for kind, found in problems.items()}
 
 
@@ -123,7 +123,7 @@ def _print_outcome(
 
             print_stdout("\n".join(f"  {line}" for line in describe_measured_gaps(journey)))
         if calendar and journey is not None:
-            print_stdout(format_calendar(journey, valid.first_day))
+            print_stdout(format_calendar(journey, valid.start_date))
 
 
 class _ValidFile(NamedTuple):
@@ -135,7 +135,7 @@ class _ValidFile(NamedTuple):
     summary: Callable[[], str]
     warnings: tuple[Problem, ...] = ()
     journey: Journey | None = None
-    first_day: date = date(2027, 1, 4)
+    start_date: date = date(2027, 1, 4)
     notes: tuple[Problem, ...] = ()  # see `_collect_map_notes`
     networks: Sequence[str] = ()  # how the user's own networks were read
 
@@ -189,7 +189,7 @@ def _check_map(file: Path) -> _ValidFile | None:
         journey,
         notes=_collect_map_notes(journey),
     )
-    return valid if log is None or not log.dates else valid._replace(first_day=log.dates[0])
+    return valid if log is None or not log.dates else valid._replace(start_date=log.dates[0])
 
 
 def _check_lesson(file: Path) -> _ValidFile | None:

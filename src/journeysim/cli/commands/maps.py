@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from dataclasses import asdict, replace
+from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal
 
@@ -325,7 +324,9 @@ def assumptions(
         with use_language(choose_language(subject, lang)):
             print_notes([VARIANTS_NOT_USED])
     if json_:
-        print_json(parameters.to_document() | {"worlds": [asdict(parameter) for parameter in uncertain]})
+        from journeysim.answer.remarks import serialise_parameter
+
+        print_json(parameters.to_document() | {"worlds": [*map(serialise_parameter, uncertain)]})
     else:
         language = (
             choose_language(subject, lang)
@@ -353,15 +354,13 @@ def _load_behaviour_source(name: str) -> Scenario | LoadedBehaviour:
 def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[SampledParameter]) -> str:
     """Format tables of the behaviour parameters and their uncertainty ranges, with sources."""
     from journeysim.answer import describe_preset, format_source
-    from journeysim.journey import to_current_path
     from journeysim.text_tables import DataTable, ParagraphTable, wrap_text
 
     name = _(assumed.name)
-    spell = partial(to_current_path, section="Behaviour")
     if assumed.description:
         name = _("{name}: {description}").format(name=name, description=describe_preset(assumed.description))
     rows = [
-        (spell(parameter.path), parameter.text, (_(parameter.meaning), format_source(parameter.source)))
+        (parameter.path, parameter.text, (_(parameter.meaning), format_source(parameter.source)))
         for parameter in assumed.parameters
     ]
     head = (_("path"), _("value"), _("meaning and source"))
@@ -369,7 +368,7 @@ def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[Sampl
     if uncertain:
         ranges = [
             (
-                spell(parameter.path),
+                parameter.path,
                 _("your own value")
                 if parameter.entered
                 else _("{low} to {high}").format(low=f"{parameter.low:g}", high=f"{parameter.high:g}"),
@@ -386,7 +385,7 @@ def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[Sampl
         lines += wrap_text(factors, "")
     if assumed.changes:
         changed = [
-            (change.option, spell(change.after.path), change.before.text, change.after.text)
+            (change.option, change.after.path, change.before.text, change.after.text)
             for change in assumed.changes
         ]
         head_of_changes = (_("option"), _("path"), _("before"), _("after"))

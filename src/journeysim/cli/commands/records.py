@@ -375,7 +375,7 @@ def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) ->
         return lazy_format(
             "The trust level was written to {}. Answers based on this map will mention it.", branch.file
         )
-    if verdict.trust == (branch.trust or "what-ifs"):
+    if verdict.trust == (branch.validation_status or "what-ifs"):
         return ""
     return lazy_format("Add --write to save this trust level, so that answers based on this map mention it.")
 

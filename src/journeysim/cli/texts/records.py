@@ -230,7 +230,7 @@ def _describe_queue_rules(maps: FittedMaps) -> Iterator[str]:
     The rules are calling ratios, time lost to no-shows, and faster service when queues are long.
     """
     rules, found = maps.fit.queue_rules, list[tuple[str, str]]()
-    for line, ratio in rules.calls.items():
+    for line, ratio in rules.call_ratio.items():
         calls = join_with_commas(
             [lazy_format("{count} × {name}", count=count, name=name) for name, count in ratio.calls.items()]
         )

@@ -59,7 +59,7 @@ static void draw_expected_steps(Day *day, int64_t touchpoint) {
     }
     double u[ROUTE + 1][MAX_DRAWS], minutes[MAX_DRAWS];
     const int is_needed[] = {
-        [SERVICE] = 1, [FAILURE] = point->fails > 0.0 && point->fails < 1.0, [ROUTE] = point->branches > 1};
+        [SERVICE] = 1, [FAILURE] = point->failure_rate > 0.0 && point->failure_rate < 1.0, [ROUTE] = point->branches > 1};
     for (enum Stream stream = SERVICE; stream <= ROUTE; stream++) {
         Key key = plan->keys[point->streams + stream];
         if (is_needed[stream])
@@ -70,7 +70,7 @@ static void draw_expected_steps(Day *day, int64_t touchpoint) {
         ExpectedStep *step = steps[k];
         step->service = isnan(minutes[k]) ? NONE : min_value(to_ticks(minutes[k]), MAX_DURATION_TICKS);
         step->route = is_needed[ROUTE] ? u[ROUTE][k] : 0.0;
-        step->fails = is_needed[FAILURE] ? u[FAILURE][k] < point->fails : point->fails >= 1.0;
+        step->fails = is_needed[FAILURE] ? u[FAILURE][k] < point->failure_rate : point->failure_rate >= 1.0;
         int64_t row = plan->customer_class[day->first + step->visit] * point->situations;
         int64_t target = step->fails ? point->if_failed : look_up_target(plan, point, row, step->route);
         if (target > LEAVE) expect_step(day, step->visit, target & (HOLDS_SERVER - 1));
@@ -839,7 +839,7 @@ static void start_service(Day *day, int32_t visit, int64_t group, int32_t lendin
         step->server = lending_step == NONE ? claim_free_server(day, group) : day->steps[lending_step].server;
     }
     const ExpectedStep *expected = get_expected_step(day, visit);
-    step->outcome = (expected ? expected->fails : draw_bernoulli(day, visit, FAILURE, point->fails)) ? FAILED : SERVED;
+    step->outcome = (expected ? expected->fails : draw_bernoulli(day, visit, FAILURE, point->failure_rate)) ? FAILED : SERVED;
     schedule_visit_event(day, &day->services, step->ended, visit, NONE);
 }
 

@@ -16,7 +16,7 @@ typedef struct {
     int64_t is_courtesy;                              /* whether customers skip it if it is unstaffed */
     int64_t checks_failure, limits_begin, limits_end; /* in waited_limits */
     int64_t routes, situations, branches;             /* offset and shape in bounds and targets, by class first */
-    double fails;
+    double failure_rate;
 } TouchpointRules;
 
 typedef struct {

@@ -190,7 +190,7 @@ static void arrive(Cases *s, Case *c, int32_t strand, int64_t id, int is_timed) 
         Key key = map->engine.keys[task.occurrence * map->engine.streams + point->streams + FAILURE];
         task.remaining = (double)(draw_work_ticks(map, c, point->service, task.occurrence) +
                                   draw_work_ticks(map, c, point->wrap_up, task.occurrence));
-        task.fails = uniform(key, c->draw_id) < point->fails;
+        task.fails = uniform(key, c->draw_id) < point->failure_rate;
     }
     APPEND(c->tasks, task);
     c->strands.at[strand].task = (int32_t)c->tasks.size - 1;

@@ -73,7 +73,7 @@ DayName = Annotated[
     Field(max_length=MAX_NAME_LENGTH),
     WithJsonSchema({"type": "string", "pattern": DAY_PATTERN}),
 ]
-"""A custom name for a set of days, defined in the map's ``days`` section."""
+"""A custom name for a set of days, defined in the map's ``day_types`` section."""
 
 DayKeys = Annotated[
     Annotated[DayKey, union_tag("text")] | Annotated[tuple[DayKey, ...], union_tag("list")],

@@ -63,7 +63,7 @@ def _list_direct_entries(journey: Journey) -> set[str]:
         entries |= {rule.status_enquiries.to for rule in point.next if rule.status_enquiries}
         entries |= {target for rule in point.next if rule.keep_server for target, _ in rule.targets}
         entries |= {point.if_failed, point.if_balked, point.if_rejected}
-        entries |= dict(to_target_shares(point.if_reneged)).keys()
+        entries |= dict(to_target_shares(point.if_abandoned)).keys()
     return entries
 
 

@@ -79,7 +79,7 @@ def is_open_longer(journey: Journey, channel: str, day: date) -> bool:
 
 def _list_reachable_spans(journey: Journey, channel: str, day: date) -> tuple[Span, ...]:
     """Return the periods of a calendar date in which customers can use a channel."""
-    if journey.arrivals.scale == 0 or is_shut_down(journey, day):
+    if journey.arrivals.volume_factor == 0 or is_shut_down(journey, day):
         return ()
     return _list_spans(journey.hours_on, day) + _list_spans(partial(get_channel_hours, journey, channel), day)
 

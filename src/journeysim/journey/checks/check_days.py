@@ -53,7 +53,7 @@ _MIDNIGHT = 24 * 60
 
 def check_days(checker: MapChecker) -> None:
     """Check the names of days, opening hours, arrivals and staff rosters in a journey map."""
-    is_known = _check_day_keys(checker) and checker.is_valid("hours") and checker.is_valid("days")
+    is_known = _check_day_keys(checker) and checker.is_valid("hours") and checker.is_valid("day_types")
     dates = checker.journey.open_dates if is_known else ()
     if is_known and not dates:
         never_open = not any(checker.journey.hours.lines.values())
@@ -105,15 +105,15 @@ def _check_day_keys(checker: MapChecker) -> bool:
             "use a two-letter country code, such as CN",
         )
         return False
-    for name in checker.list_names("days"):
+    for name in checker.list_names("day_types"):
         calendar.names.setdefault(name, ())
     earlier_names, country_calendar = (
         Calendar({}, journey.hours),
         Calendar({}, journey.hours, journey.country),
     )
     country_calendar.names = earlier_names.names
-    for name, keys in journey.days.items():
-        loc: Loc = ("days", name)
+    for name, keys in journey.day_types.items():
+        loc: Loc = ("day_types", name)
         if earlier_names.is_known(name) or "," in name:
             checker.error(
                 loc, "this name is reserved or already in use", name, "choose another name", key=True
@@ -430,7 +430,7 @@ _LONG_GAP_THRESHOLD_MIN = 60
 def warn_of_unserved_queues(checker: MapChecker) -> None:
     """Warn about each queue that is unstaffed during opening hours, and report its longest gap."""
     journey = checker.journey
-    if journey.arrivals.scale == 0:
+    if journey.arrivals.volume_factor == 0:
         return  # permanently closed
     warn_of_untouched_files(checker)
     recorded = journey.arrivals.recorded
@@ -531,7 +531,7 @@ _IGNORED_ARRIVAL_KEYS = {
     # With only appointments, the day factor still determines the days on which the branch is open.
     "appointments": (
         gettext_noop("{key} has no effect on appointments"),
-        ("scale", "visit_frequency", "day_cv", "steadiness"),
+        ("volume_factor", "visit_frequency", "day_cv", "steadiness"),
     ),
 }
 """Arrival keys that have no effect without arrival rates, by the first other arrival source that a map has.
@@ -541,7 +541,9 @@ _IGNORED_ARRIVAL_KEYS = {
 def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     """Check that a journey map has a valid source of arriving customers, with realistic rates."""
     journey, arrivals = checker.journey, checker.journey.arrivals
-    has_invalid = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.invalid_locs)
+    has_invalid = any(
+        loc[:1] == ("arrivals",) and loc[1:2] != ("volume_factor",) for loc in checker.invalid_locs
+    )
     sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
     neither = not sources and arrivals.appointments is None and arrivals.population is None
     if (len(sources) > 1 or neither) and not has_invalid:
@@ -624,11 +626,11 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     out_of_hours = any(channel.out_of_hours_per_hour for channel in journey.channels.values())
     problem = gettext_noop("no customers ever arrive")
     if (
-        arrivals.scale == 0
+        arrivals.volume_factor == 0
         and not others
         and (arrivals.per_hour is not None or arrivals.population is not None)
     ):
-        checker.warn(("arrivals", "scale"), problem, "0", gettext_noop("write a number above 0"))
+        checker.warn(("arrivals", "volume_factor"), problem, "0", gettext_noop("write a number above 0"))
     elif (
         arrivals.per_hour is not None
         and not (others or out_of_hours)
@@ -765,11 +767,13 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
 def warn_of_unused_day_names(journey: Journey, first: date, last: date) -> list[Problem]:
     """Return a warning for each custom day name that matches no date in the simulated period."""
     dates = [first + timedelta(days=number) for number in range((last - first).days + 1)]
-    absent = [name for name in journey.days if not any(journey.calendar.holds(name, day) for day in dates)]
+    absent = [
+        name for name in journey.day_types if not any(journey.calendar.holds(name, day) for day in dates)
+    ]
     return [
         make_problem(
             journey.document,
-            ("days", name),
+            ("day_types", name),
             lazy_format("none of these days is in the simulated period ({} to {})", first, last),
             hint="simulate more days",
             key=True,

@@ -156,7 +156,9 @@ def describe_dates(journey: Journey, days: Collection[date]) -> str:
     """
     if journey.arrivals.recorded is not None or set(journey.open_dates) <= set(days):
         return ""
-    terms = dict.fromkeys(term for key in journey.day_keys for term in parse_day_terms(key, journey.days))
+    terms = dict.fromkeys(
+        term for key in journey.day_keys for term in parse_day_terms(key, journey.day_types)
+    )
     words = [term for term in reversed(terms) if not is_weekday_term(term)]
     booked = journey.arrivals.booked
     other = (
@@ -180,7 +182,7 @@ def format_calendar(journey: Journey, first: date) -> str:
     """Format a 4-week calendar with opening hours, arrivals, staffing and holidays."""
     lines = []
     for day in (first + timedelta(days=number) for number in range(CALENDAR_DAYS)):
-        named = [name for name in journey.days if journey.calendar.holds(name, day)]
+        named = [name for name in journey.day_types if journey.calendar.holds(name, day)]
         holiday = get_holiday_name(journey.country, day) if journey.country else ""
         names = ", ".join([*named, *([holiday] if holiday else [])])
         hours = journey.hours_on(day)

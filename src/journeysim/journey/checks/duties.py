@@ -146,7 +146,7 @@ def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, di
     """
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
     shifts = [shift for name in people for shift in (journey.staff[name].shifts or {}).values()]
-    terms = {key: parse_day_terms(key, journey.days) for shift in shifts for key in shift.keys}
+    terms = {key: parse_day_terms(key, journey.day_types) for shift in shifts for key in shift.keys}
     others = {key: ", ".join(days) for key, days in terms.items() if not all(map(is_weekday_term, days))}
     by_weekday: dict[int, Counter[tuple[Duties, ...]]] = {}
     on_special_days: dict[str, tuple[Duties, ...]] = {}
@@ -357,7 +357,7 @@ def _check_opening_and_closing(journey: Journey, day: date) -> Iterator[RosterVi
         present = [work.person for work in works if work.spans[0][0] <= minute < work.spans[-1][1]]
         if (missing := min(2, len(people)) - len(present)) > 0:
             yield RosterViolation("open and close", day.isoformat(), missing, at=slot)
-        needed = min(journey.rules.keys or 1, len(holders))
+        needed = min(journey.working_time_rules.keys or 1, len(holders))
         with_keys = len(holders.intersection(map(str, present)))
         if with_keys < needed:
             missing = needed - with_keys
@@ -380,8 +380,8 @@ def _check_rest_periods(journey: Journey, day: date, work_by_date: WorkByName) -
         night = work_by_date.get(day - _DAY, {}).get(name)
         if night is not None:
             rest = work.spans[0][0] + MINUTES_PER_DAY - night.spans[-1][1]
-            if rest < journey.rules.rest:
-                missing = round((journey.rules.rest - rest) / 60, 2)
+            if rest < journey.working_time_rules.rest:
+                missing = round((journey.working_time_rules.rest - rest) / 60, 2)
                 yield RosterViolation("rest", day.isoformat(), missing, name, work.spans[0][0])
 
 
@@ -419,7 +419,7 @@ def describe_violations(
             day=day_name(date.fromisoformat(on)) if on else "",
             times=_format_half_hours({violation.at for violation in rule_violations}),
             where=_(", ").join(dict.fromkeys(places)),
-            rest=f"{journey.rules.rest / 60 - rule_violations[0].missing:.3g}",
+            rest=f"{journey.working_time_rules.rest / 60 - rule_violations[0].missing:.3g}",
         )
 
 

@@ -34,7 +34,7 @@ def add_enquiry_steps(journey: Journey, states: FloatArray) -> FloatArray:
                     weeks = (
                         _compute_delay_days(journey, route, *kind) + file_days.get(route.target, 0.0)
                     ) / 7
-                    waits = states[state, column] * (1 - point.fails) * route.share
+                    waits = states[state, column] * (1 - point.failure_rate) * route.share
                     steps[names.index(enquiries.to)] += waits * _count_enquiries(enquiries.per_week, weeks)
         within_visit = build_routing_matrix(journey, *kind) * in_person
         for _ in range(_ROUNDS):
@@ -61,7 +61,7 @@ def _estimate_file_days(journey: Journey, segment: str, need: str) -> dict[str, 
     days = dict.fromkeys(files, 0.0)
     for _ in range(_ROUNDS):
         for name, point in files.items():
-            own = point.service.mean_min(segment, need) / MINUTES_PER_DAY
+            own = point.service_time.mean_min(segment, need) / MINUTES_PER_DAY
             days[name] = max([own, *(days[other] for other in point.in_parallel)]) + sum(
                 route.share
                 * (_compute_delay_days(journey, route, segment, need) + days.get(route.target, 0.0))

@@ -8,7 +8,6 @@ from journeysim.errors import preview_value
 from journeysim.journey.schema.distributions import FALLBACK_KEY
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker
-from journeysim.journey.yaml.key_names import look_up_key
 from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -31,7 +30,7 @@ def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) ->
         "last_ticket": any(line.last_ticket is not None for line in lines),
         "tickets_per_day": any(line.tickets_per_day for line in lines),
         "waiting_areas": any(map(journey.find_waiting_area, names)),
-        "calls": any(line.calls for line in lines),
+        "calls": any(line.call_ratio for line in lines),
         "no_show_time": any(line.no_show_time_min for line in lines),
         "callback": any(line.callback for line in lines),
         "from_wait": any(threshold.from_wait_min for threshold in thresholds),
@@ -46,8 +45,8 @@ def check_queue_rules(checker: MapChecker) -> None:
     The checks cover calling ratios, tickets, no-show times, waiting areas and the thresholds of staff groups.
     """
     for name, queue in checker.journey.queues.items():
-        if queue.calls is not None and checker.is_valid("queues", name, "calls"):
-            _check_calls(checker, name, list(queue.calls))
+        if queue.call_ratio is not None and checker.is_valid("queues", name, "call_ratio"):
+            _check_calls(checker, name, list(queue.call_ratio))
         if queue.last_ticket is not None and not checker.errors and not checker.invalid_locs:
             _check_last_ticket(checker, name)
         if queue.no_show_time_min:
@@ -64,7 +63,7 @@ def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
 
     The calling ratio must cover either all customer segments or all types of request.
     """
-    loc: Loc = ("queues", queue, "calls")
+    loc: Loc = ("queues", queue, "call_ratio")
     section = "segments" if checker.journey.is_calling_by_segment(queue) else "needs"
     defined = checker.list_names(section)
     unknown = [name for name in names if name not in (*defined, FALLBACK_KEY)]
@@ -102,7 +101,7 @@ def warn_of_idle_calling_ratios(
     if checker.errors or checker.invalid_locs:
         return
     for name, queue in journey.queues.items():
-        if queue.calls is None or len(queue.calls) == 1:
+        if queue.call_ratio is None or len(queue.call_ratio) == 1:
             continue
         turns = {
             journey.find_call_turn(name, *kind)
@@ -118,8 +117,8 @@ def warn_of_idle_calling_ratios(
                 "a ratio applies within one queue, so set queue: {} on the touchpoints of the other customers"
             )
             checker.warn(
-                ("queues", name, "calls"),
-                lazy_format(problem, list(queue.calls)[turns.pop()]),
+                ("queues", name, "call_ratio"),
+                lazy_format(problem, list(queue.call_ratio)[turns.pop()]),
                 hint=lazy_format(hint, queue.line_group or name),
             )
 
@@ -196,9 +195,7 @@ def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
             if not same and checker.is_valid("queues", lines[0], key):
                 checker.error(
                     ("queues", name, key),
-                    lazy_format(
-                        "all queues in a line group must have the same {}", look_up_key("Queue", key).current
-                    ),
+                    lazy_format("all queues in a line group must have the same {}", key),
                     hint=lazy_format("use the same value as in {}, the first queue of the group", lines[0]),
                     key=True,
                 )

@@ -108,7 +108,7 @@ def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
 
 
 def _build_routing_key(journey: Journey) -> tuple[object, ...]:
-    points = {name: (at.next, at.fails, at.if_failed) for name, at in journey.touchpoints.items()}
+    points = {name: (at.next, at.failure_rate, at.if_failed) for name, at in journey.touchpoints.items()}
     return points, {name: need.start for name, need in journey.needs.items()}, list_named_outcomes(journey)
 
 
@@ -202,7 +202,7 @@ def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
             if rule_share.target == LEAVE and rule_share.rule.outcome not in named
         )
 
-    served = np.array([1 - journey.touchpoints[name].fails for name, _ in states])
+    served = np.array([1 - journey.touchpoints[name].failure_rate for name, _ in states])
     leaves = served * [sum_unnamed(list_shares(*state)) for state in states]
     delayed = served * [
         sum(rule_share.share for rule_share in list_shares(*at) if rule_share.rule.after is not None)

@@ -332,7 +332,7 @@ class Arrivals(StrictModel):
         "takes its weekday's mean.",
         examples=[{"file": "tickets.xlsx"}],
     )
-    scale: NonNegative = Field(
+    volume_factor: NonNegative = Field(
         1.0,
         description="Multiplier on arrivals. With a log, each extra customer arrives within minutes of a "
         "real one. In a market, a value below 1 means that the missing customers have lost their branch and "
@@ -405,9 +405,9 @@ class Arrivals(StrictModel):
     def total_scale(self) -> float:
         """The overall multiplier on the arrival rate of customers without an appointment.
 
-        It is ``scale`` times ``visit_frequency``.
+        It is ``volume_factor`` times ``visit_frequency``.
         """
-        return self.scale * self.visit_frequency
+        return self.volume_factor * self.visit_frequency
 
     @property
     def factors(self) -> dict[str, float]:
@@ -417,14 +417,14 @@ class Arrivals(StrictModel):
     def factor_on(self, calendar: Calendar, day: date) -> float:
         """Return the product of the arrival rate multipliers that apply to a date, such as a pay day's.
 
-        The overall ``scale`` is not included.
+        The overall ``volume_factor`` is not included.
         """
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
     def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
         """Return the arrival rate per hour throughout a date, as a step function of time.
 
-        The rate includes ``scale`` and the day factors.
+        The rate includes ``volume_factor`` and the day factors.
         """
         factor = self.factor_on(calendar, day)
         if self.counts is not None and self.counts.grid is not None:

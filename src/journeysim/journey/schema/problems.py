@@ -20,7 +20,6 @@ from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_b
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.key_hints import KEY_ADVICE, NAMESAKES, find_intended_key, means
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.key_names import find_class_section, look_up_key, to_current_data
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
 from journeysim.journey.yaml.scalars import TAG_PREFIX
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -29,7 +28,10 @@ _NUMBER = re.compile(r"[-+]?[\d.]+")
 
 
 UNKNOWN_KEY = gettext_noop("unknown key")
-SHORT_EXAMPLES: dict[str | int, str] = {"arrivals": "arrivals: 12 per hour", "service": "service_time: 8 min"}
+SHORT_EXAMPLES: dict[str | int, str] = {
+    "arrivals": "arrivals: 12 per hour",
+    "service_time": "service_time: 8 min",
+}
 """An example of each key that a sketch needs before it can be simulated."""
 
 
@@ -228,22 +230,13 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
 
 def locate_intended_key(loc: Loc, data: Any, model: type[BaseModel]) -> Loc:
     """Return the location of the key that an unknown key probably means, or ``loc`` if there is none."""
-    fields, section = _list_keys(find_type(model, loc[:-1]))
-    return *loc[:-1], find_intended_key(
-        str(loc[-1]), fields, section, get_nested(data, loc[:-1]) or ()
-    ) or loc[-1]
+    fields = _list_keys(find_type(model, loc[:-1]))
+    return *loc[:-1], find_intended_key(str(loc[-1]), fields, get_nested(data, loc[:-1]) or ()) or loc[-1]
 
 
-def _list_keys(kind: Any) -> tuple[dict[str, FieldInfo], str]:
-    """Return the fields of the models that a type allows, and their section."""
-    models = list(iter_model_types(kind))
-    fields = {key: field for model in models for key, field in get_model_fields(model).items()}
-    return fields, next(filter(None, map(find_class_section, models)), "")
-
-
-def _list_current_keys(kind: Any) -> dict[str, FieldInfo]:
-    fields, section = _list_keys(kind)
-    return {look_up_key(section, key).current: field for key, field in fields.items()}
+def _list_keys(kind: Any) -> dict[str, FieldInfo]:
+    """Return the fields of the models that a type allows."""
+    return {key: field for model in iter_model_types(kind) for key, field in get_model_fields(model).items()}
 
 
 def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
@@ -251,7 +244,7 @@ def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
 
     ``kind`` is the type of the mapping, and ``present`` holds the keys that it has already.
     """
-    (fields, section), current = _list_keys(kind), _list_current_keys(kind)
+    fields = _list_keys(kind)
     if "set" in fields and "." in name:
         return gettext_noop("put changes to the map under set")
     for model in iter_model_types(kind):
@@ -259,18 +252,18 @@ def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
             return advice
     below = [
         (inner, outer)
-        for outer, field in current.items()
-        for inner in _list_current_keys(field.annotation)
+        for outer, field in fields.items()
+        for inner in _list_keys(field.annotation)
         if means(name, inner)
     ]
-    if below and not any(means(name, key) for key in current):
+    if below and not any(means(name, key) for key in fields):
         return lazy_format("did you mean {} under {}?", *below[-1])
-    if key := find_intended_key(name, fields, section, present):
-        return lazy_format("did you mean {}?", look_up_key(section, key).current)
+    if key := find_intended_key(name, fields, present):
+        return lazy_format("did you mean {}?", key)
     for model in iter_model_types(kind):
         if model.__name__ in NAMESAKES:
-            return lazy_format(NAMESAKES[model.__name__], join_with_commas(list(current)))
-    return lazy_format("known: {}", join_with_commas(list(current))) if current else ""
+            return lazy_format(NAMESAKES[model.__name__], join_with_commas(list(fields)))
+    return lazy_format("known: {}", join_with_commas(list(fields))) if fields else ""
 
 
 def _suggest_dotted_path(document: Document, loc: Loc) -> str:
@@ -281,7 +274,7 @@ def _suggest_dotted_path(document: Document, loc: Loc) -> str:
         return ""
     path = document.marks[loc[:depth]].set_at
     inside = ".".join(filter(None, (path, format_loc(document.spell(loc)[depth:]))))
-    dotted = format_first_change(inside, to_current_data(part.data, part.section))
+    dotted = format_first_change(inside, part.data)
     return lazy_format("this replaces the whole of {}; to change one value, write {}", path, dotted)
 
 
@@ -418,9 +411,7 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
         if field_info.examples
     }
     if loc[-1] in examples:
-        key = look_up_key(find_class_section(parent or model), loc[-1])
-        example = to_current_data(examples[key.former], key.section)
-        return lazy_format("for example {}: {}", key.current, preview_value(example))
+        return lazy_format("for example {}: {}", loc[-1], preview_value(examples[str(loc[-1])]))
     fields = list(get_model_fields(find_model(model, loc)).items())
     needed = [item for item in fields if item[1].is_required()] or fields[:1]
     if parent is None and len(needed) == 1 and needed[0][1].examples:

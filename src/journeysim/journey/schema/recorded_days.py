@@ -29,9 +29,9 @@ from journeysim.journey.yaml.reader import Document, get_nested
 _RECORDED_KEY = "recorded"
 _DATES = re.compile(r"[\d., -]+")
 """Pattern for a day key that consists only of dates."""
-_SCALE_KEYS = ("scale", "visit_frequency")
+_SCALE_KEYS = ("volume_factor", "visit_frequency")
 """The keys under ``arrivals`` that also apply to recorded days."""
-_OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sick")
+_OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sickness_rate")
 
 
 def has_recorded_days(document: Document) -> bool:
@@ -56,7 +56,7 @@ def use_typical_days(document: Document) -> Document:
 def use_recorded_days(document: Document) -> Document:
     """Return a journey map's data with its typical arrivals and rosters replaced by recorded ones.
 
-    The multipliers on all arrivals (``scale`` and ``visit_frequency``) still apply.
+    The multipliers on all arrivals (``volume_factor`` and ``visit_frequency``) still apply.
     """
     typical, recorded = use_typical_days(document).data, document.data[_RECORDED_KEY]
     staff = typical["staff"]
@@ -153,10 +153,10 @@ def _is_replayable(patch: Patch) -> bool:
             is_whole = len(inner) == 2 and patch.value is not REMOVE
             key = inner[1] if len(inner) > 1 else ""
             # The recorded roster already reflects absence and sickness.
-            return key not in ("count", "absent", "sick") or (
+            return key not in ("count", "absent", "sickness_rate") or (
                 key == "count" and (is_whole or parse_staff_delta(patch.value) is not None)
             )
-    return section not in (_RECORDED_KEY, "days", "channels")
+    return section not in (_RECORDED_KEY, "day_types", "channels")
 
 
 def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
@@ -318,12 +318,12 @@ def build_replay_journey(
     if service_factor != 1:
         written = journey.document.data["touchpoints"]
         touchpoints = {
-            name: _scale_service(touchpoint, written[name]["service"], service_factor)
+            name: _scale_service(touchpoint, written[name]["service_time"], service_factor)
             for name, touchpoint in touchpoints.items()
         }
     return journey.with_sections(arrivals=section, staff=staff, touchpoints=touchpoints)
 
 
 def _scale_service(touchpoint: Touchpoint, written: dict[str, Any], factor: float) -> Touchpoint:
-    service = Distribution.model_validate(scale_distribution(touchpoint.service, written, factor))
-    return touchpoint.model_copy(update={"service": service})
+    service = Distribution.model_validate(scale_distribution(touchpoint.service_time, written, factor))
+    return touchpoint.model_copy(update={"service_time": service})

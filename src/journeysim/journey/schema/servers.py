@@ -331,7 +331,7 @@ class StaffGroup(StrictModel):
         description="Number or names of absent employees, by day. They are still paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
     )
-    sick: Share | None = Field(
+    sickness_rate: Share | None = Field(
         None,
         description="Daily probability that an employee is on paid sick leave, on top of `absent`.",
         examples=[0.05],
@@ -365,7 +365,7 @@ class StaffGroup(StrictModel):
         description="Faster service while the queue is long.",
         examples=[{"from_length": 3, "time_factor": 0.8}],
     )
-    attentive: Share | None = Field(
+    attentive_share: Share | None = Field(
         None,
         description="Probability of attentive service. Default: the behaviour's "
         "`encounters.attentive_share`.",

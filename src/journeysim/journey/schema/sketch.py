@@ -241,7 +241,7 @@ class _Completer:
             if "served_by" in step:
                 self._add_staff(name)
             elif "queue" not in step:
-                self._assume((*loc, "service"), {"constant": "0 min"}, "instant")
+                self._assume((*loc, "service_time"), {"constant": "0 min"}, "instant")
         self._assume(("hours",), dict(DEFAULT_HOURS), "hours")
         self._declare_queues()
         self._add_customers()
@@ -249,7 +249,7 @@ class _Completer:
     def add_placeholders(self) -> None:
         self._assume(("arrivals",), {"per_hour": 0.01}, "missing")
         for name, _ in self._list_entries("touchpoints"):
-            self._assume(("touchpoints", name, "service"), {"constant": "0 min"}, "missing")
+            self._assume(("touchpoints", name, "service_time"), {"constant": "0 min"}, "missing")
 
     def _expand_short_forms(self) -> None:
         if isinstance(rate := self._get("arrivals"), str) and re.match(ARRIVAL_RATE, rate):

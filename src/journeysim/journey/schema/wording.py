@@ -105,7 +105,16 @@ class Labels(StrictModel):
 Originals = Mapping[str, Mapping[str, str]]
 """The texts that can have labels, by section of `Labels` and by name."""
 
-_NAMED_SECTIONS = ("segments", "needs", "staff", "queues", "waiting_areas", "touchpoints", "outcomes", "days")
+_NAMED_SECTIONS = (
+    "segments",
+    "needs",
+    "staff",
+    "queues",
+    "waiting_areas",
+    "touchpoints",
+    "outcomes",
+    "day_types",
+)
 
 
 def _get_entries(data: Any, key: str) -> dict[str, Any]:

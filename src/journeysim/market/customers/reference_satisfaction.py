@@ -1,4 +1,4 @@
-"""The effect of visits on satisfaction in plain Python, as a readable reference for compiled/market/satisfaction.c.
+"""The effect of visits on satisfaction in plain Python, as a readable reference for ``satisfaction.c``.
 
 Runs use only the C code. The sources are listed in ``satisfaction``.
 """
@@ -27,7 +27,7 @@ def update_reference_satisfaction(
         visits.person, visits.bank, visits.score, visits.harm.T, luck, strict=True
     ):
         complain = compute_complaint_share(complaints, complaint_factor if bank == OURS else 1.0)
-        if score >= behaviour.telling.bad_below:
+        if score >= behaviour.word_of_mouth.bad_below:
             reaction = VisitReaction.CONTENT
         elif u < complaints.media:
             reaction = VisitReaction.GOES_PUBLIC

@@ -1,9 +1,10 @@
 """Churn and choice of bank at the end of a month.
 
-`build_churn_choice_model` collects every input that determines who moves, and compiled/market/customer_moves.c
-turns the inputs into probabilities. The sampled moves are drawn from these probabilities and the expected
-moves are their sums, so an effect that is added here enters both. An effect applied anywhere else would be
-missing from the reported counts, which follow the expected moves (see `flows`).
+`build_churn_choice_model` collects every input that determines who moves, and
+compiled/market/customer_moves.c turns the inputs into probabilities. The sampled moves are drawn from these
+probabilities and the expected moves are their sums, so an effect that is added here enters both. An effect
+applied anywhere else would be missing from the reported counts, which follow the expected moves (see
+`flows`).
 """
 
 from __future__ import annotations
@@ -221,7 +222,7 @@ def build_churn_choice_model(
     """
     behaviour, penalties = option.behaviour, option.compute_churn_penalties()
     attraction = build_attraction(state, banks, behaviour.choosing)
-    contagion = compute_contagion(state, option.network, month, behaviour.leaving)
+    contagion = compute_contagion(state, option.network, month, behaviour.churn)
     factor = find_custom_hazard_factor(option, state, contagion, attraction, month, streams)
     if effects is not None:
         factor = effects.hazard_factor if factor is None else factor * effects.hazard_factor
@@ -234,7 +235,7 @@ def build_churn_choice_model(
         state,
         option.is_retained,
         banks,
-        build_hazard_inputs(state, contagion, option.calibration.churn, behaviour.leaving),
+        build_hazard_inputs(state, contagion, option.calibration.churn, behaviour.churn),
         attraction,
         build_choice_inputs(
             state,
@@ -283,9 +284,7 @@ def find_custom_hazard_factor(
     """
     if not has_market_rule(option.spec.rules, "churn_hazard"):
         return None
-    built_in = compute_hazards(
-        state, contagion, attraction, option.calibration.churn, option.behaviour.leaving
-    )
+    built_in = compute_hazards(state, contagion, attraction, option.calibration.churn, option.behaviour.churn)
     return compute_custom_hazard_factor(option, state, built_in[FIRST_VOLUNTARY:].sum(axis=0), month, streams)
 
 

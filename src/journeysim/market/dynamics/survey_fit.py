@@ -1,7 +1,7 @@
 """Matching of the baseline to the bank's survey of word of mouth.
 
 Each figure is solved for the one parameter that it measures. The shares who recommended us or warned against
-us give the probabilities of telling, and the share of new customers gives the share who choose by reputation.
+us give the probabilities of stories, and the share of new customers gives the share who choose by reputation.
 No figure shows how far a story moves a listener, so those parameters remain sampled over their whole ranges.
 """
 
@@ -48,7 +48,7 @@ class SurveyFit:
         """Solve for the probabilities of telling from a trial year of visits, if there is a survey."""
         if (survey := baseline.market.survey) is None:
             return None
-        assumed = baseline.behaviour.telling.probability, baseline.behaviour.choosing.by_reputation
+        assumed = baseline.behaviour.word_of_mouth.probability, baseline.behaviour.choosing.by_reputation
         fit = cls(*assumed, *assumed)
         if keys := [key for key in (RECOMMENDED, WARNED) if key in survey.figures]:
             visits, solved = _simulate_year_of_visits(baseline, streams), []
@@ -88,17 +88,17 @@ class SurveyFit:
 
     def apply(self, option: MarketOption) -> MarketOption:
         """Return an option with the fitted parameters, except for those that it sets to values of its own."""
-        telling, choosing = option.behaviour.telling, option.behaviour.choosing
-        change = option.behaviour.relative_changes.get("telling.probability")
-        if change is not None or telling.probability == self.assumed_probability:
+        stories, choosing = option.behaviour.word_of_mouth, option.behaviour.choosing
+        change = option.behaviour.relative_changes.get("word_of_mouth.probability")
+        if change is not None or stories.probability == self.assumed_probability:
             probability = self.probability if change is None else change.apply(self.probability)
-            telling = telling.model_copy(update={"probability": probability})
+            stories = stories.model_copy(update={"probability": probability})
         if choosing.by_reputation == self.assumed_by_reputation != self.by_reputation:
-            rest, others = 1 - self.by_reputation, choosing.by_strength + choosing.by_convenience
-            by_size = rest * (choosing.by_strength / others if others else 0.5)
-            shares = {"by_strength": by_size, "by_convenience": rest - by_size}
+            rest, others = 1 - self.by_reputation, choosing.by_size + choosing.by_convenience
+            by_size = rest * (choosing.by_size / others if others else 0.5)
+            shares = {"by_size": by_size, "by_convenience": rest - by_size}
             choosing = choosing.model_copy(update={"by_reputation": self.by_reputation, **shares})
-        changes = {"telling": telling, "choosing": choosing}
+        changes = {"word_of_mouth": stories, "choosing": choosing}
         return replace(option, behaviour=option.behaviour.model_copy(update=changes))
 
 
@@ -115,7 +115,11 @@ def _simulate_year_of_visits(baseline: OptionState, streams: RandomStreams) -> V
 
 def _solve_probability(baseline: OptionState, visits: Visits, key: str, target: float) -> tuple[float, float]:
     """Return the probability of telling that makes a share of our customers talk, and the share reached."""
-    rules, state, ours = baseline.behaviour.telling, baseline.state, baseline.market.word_of_mouth_factor
+    rules, state, ours = (
+        baseline.behaviour.word_of_mouth,
+        baseline.state,
+        baseline.market.word_of_mouth_factor,
+    )
     rows, audience = (
         (visits.score > rules.good_above, rules.told_good * ours.good)
         if key == RECOMMENDED

@@ -196,7 +196,7 @@ class ComplaintRules(StrictModel):
         description="Share of a customer's dissatisfaction that remains after each way of handling a "
         "complaint."
     )
-    lessons: Share = Field(
+    learning_rate: Share = Field(
         description="Rise in visit scores for every 100 complaints resolved per 10,000 customers."
     )
     lessons_most: Share = Field(description="Largest total rise in visit scores from complaints.")
@@ -210,7 +210,7 @@ class ChurnRules(StrictModel):
     follows a proportional hazards model.
     """
 
-    per_year: ShareIfKnown = Field(
+    annual_rate: ShareIfKnown = Field(
         description="Today's annual churn, such as 0.12. Switching is scaled to match it, but deaths and "
         "moves are not."
     )
@@ -234,11 +234,11 @@ class ChurnRules(StrictModel):
     waiting: NonNegative = Field(
         description="Annual hazard of leaving for a customer wholly dissatisfied with waiting."
     )
-    heard: NonNegative = Field(
+    reputation: NonNegative = Field(
         description="How strongly reputation retains customers. At 0.3, a rise of 0.1 cuts switching by 3%."
     )
     usual_heard: Score = Field(description="The normal reputation, which leaves churn unchanged.")
-    satisfied: NonNegative = Field(
+    satisfaction_effect: NonNegative = Field(
         0.0,
         description="How strongly satisfaction retains customers. At 0.8, a rise of 0.1 cuts switching by "
         "8%.",
@@ -247,11 +247,11 @@ class ChurnRules(StrictModel):
         0.0,
         description="The normal satisfaction, which leaves churn unchanged.",
     )
-    price: NonNegative = Field(
+    price_elasticity: NonNegative = Field(
         0.0,
         description="Percentage rise in churn when prices rise by 1%.",
     )
-    branch: NonNegative = Field(
+    inconvenience_effect: NonNegative = Field(
         0.0,
         description="Customers who lose a convenient branch or hours leave exp(this) times as often.",
     )
@@ -268,7 +268,7 @@ class ChurnRules(StrictModel):
         description="Months for which a customer is new, and cannot reach the top two loyalty tiers."
     )
     newcomer: Positive = Field(description="Multiplier on a new customer's hazard of switching.")
-    spread: SpreadIfKnown = Field(
+    heterogeneity: SpreadIfKnown = Field(
         UNKNOWN,
         description="Coefficient of variation of new customers' tendency to leave. `fit-churn` estimates it.",
     )
@@ -297,7 +297,7 @@ class BankChoiceRules(StrictModel):
     """Parameters for how people choose a new bank."""
 
     by_reputation: Share = Field(description="Share of people who choose by reputation.")
-    by_strength: Share = Field(description="Share of people who choose by size.")
+    by_size: Share = Field(description="Share of people who choose by size.")
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
         description="How strongly reputation attracts people who choose a bank (a logit coefficient)."
@@ -330,14 +330,16 @@ class SurveyRules(StrictModel):
 class MoneyRules(StrictModel):
     """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
-    acquisition: NonNegative = Field(description="Cost of acquiring a customer, in years of retention cost.")
+    acquisition_cost_ratio: NonNegative = Field(
+        description="Cost of acquiring a customer, in years of retention cost."
+    )
     retention_share: Share = Field(
         description="Annual cost of retaining a customer, as a share of their margin."
     )
     served_share: Share = Field(
         description="Share of the margin that depends on customers being served when they visit."
     )
-    discount: Rate = Field(description="Annual discount rate of the NPV.")
+    discount_rate: Rate = Field(description="Annual discount rate of the NPV.")
 
 
 class RelativeChange(NamedTuple):
@@ -360,12 +362,12 @@ class Behaviour(ExperienceRules):
     preset: Text = Field("", description="The preset that supplies any parameters not given here.")
     satisfaction: SatisfactionRules = Field(description="How visit scores change satisfaction.")
     ladder: LoyaltyTierRules = Field(description="The loyalty tiers.")
-    telling: StoryRules = Field(
+    word_of_mouth: StoryRules = Field(
         description="Which visits customers talk about, and how many people they tell."
     )
     hearing: ReputationRules = Field(description="How word of mouth changes a bank's reputation.")
     complaints: ComplaintRules = Field(description="Complaints after a bad visit, and service recovery.")
-    leaving: ChurnRules = Field(description="How often customers leave the bank, and for what reasons.")
+    churn: ChurnRules = Field(description="How often customers leave the bank, and for what reasons.")
     choosing: BankChoiceRules = Field(description="How people choose a new bank.")
     money: MoneyRules = Field(
         description="Customer acquisition and retention costs, margins and the discount rate."
@@ -373,18 +375,18 @@ class Behaviour(ExperienceRules):
     survey: SurveyRules = Field(
         SurveyRules.model_construct(), description="The results of the bank's own customer survey."
     )
-    worlds: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
+    parameter_sampling: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
         {},
         max_length=MAX_UNCERTAIN_PARAMETERS,
         description="The uncertain parameters and their plausible ranges. Each replication of a market "
         "samples its own values. Parameters under the same name are sampled together.",
-        examples=[{"leaving": {"leaving.per_year": "0.03 to 0.2"}}],
+        examples=[{"leaving": {"churn.annual_rate": "0.03 to 0.2"}}],
     )
     known: tuple[Text, ...] = Field(
         (),
         description="Parameters that the bank has entered or measured, which are not sampled. By default, "
         "these are the parameters that differ from every preset.",
-        examples=[["leaving.per_year"]],
+        examples=[["churn.annual_rate"]],
     )
     _relative_changes: Mapping[str, RelativeChange] = PrivateAttr({})
 
@@ -403,7 +405,7 @@ class Behaviour(ExperienceRules):
 _SUM_TO_ONE_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("visits",), ("peak", "end", "mean")),
     (("complaints",), ("grumble", "complain", "media")),
-    (("choosing",), ("by_reputation", "by_strength", "by_convenience")),
+    (("choosing",), ("by_reputation", "by_size", "by_convenience")),
 )
 """The section and keys of each group of shares that must sum to 1."""
 
@@ -414,11 +416,11 @@ _ASCENDING_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("encounters", "attractive"), ("worst", "best")),
     (("encounters", "must_be"), ("worst", "best")),
     (("ladder",), ("indifferent", "stable", "active", "enthusiast")),
-    (("telling",), ("bad_below", "good_above")),
+    (("word_of_mouth",), ("bad_below", "good_above")),
 )
 """The section and keys of each group of parameters that must be in non-decreasing order."""
 
-_BELOW_ONE_KEYS: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("leaving", "per_year"))
+_BELOW_ONE_KEYS: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("churn", "annual_rate"))
 """Shares that must be below 1, because the model uses log(1 - share)."""
 
 
@@ -483,10 +485,10 @@ def _check_below_one(document: Document, invalid: frozenset[Loc]) -> Iterator[Pr
 
 def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
     """Yield a problem for each uncertainty range with an unknown parameter or an invalid endpoint."""
-    uncertain = document.data.get("worlds", {})
+    uncertain = document.data.get("parameter_sampling", {})
     for name, ranges in uncertain.items() if isinstance(uncertain, dict) else ():
         for path, text in ranges.items() if isinstance(ranges, dict) else ():
-            loc: Loc = ("worlds", name, path)
+            loc: Loc = ("parameter_sampling", name, path)
             if overlaps_any(loc, invalid):
                 continue
             validator = _find_validator(path)

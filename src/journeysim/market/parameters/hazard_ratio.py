@@ -12,7 +12,7 @@ from pydantic import PlainValidator, WithJsonSchema
 
 from journeysim.journey import make_value_error
 
-HAZARD_RATIO_PATH = "leaving.hazard_ratio_per_minute"
+HAZARD_RATIO_PATH = "churn.hazard_ratio_per_minute"
 HAZARD_RATIO_NAME = "hazard_ratio"
 """The ratio's name among the sampled parameters."""
 MIN_RATIO, MAX_RATIO = 0.01, 100.0

@@ -38,7 +38,6 @@ from journeysim.journey import (
     read_patches,
     read_referenced_file,
     sort_problems,
-    to_current_path,
     to_json_schema,
 )
 from journeysim.language import gettext_noop, lazy_format
@@ -314,7 +313,7 @@ def _mark_known_parameters(document: Document, source: BehaviourSource, patches:
 
     The uncertain parameters concerned are listed under ``known`` in the returned behaviour.
     """
-    uncertain = document.data.get("worlds")
+    uncertain = document.data.get("parameter_sampling")
     set_here = tuple(patch.path for patch in patches)
     ranges = uncertain.values() if isinstance(uncertain, dict) else ()
     known = [
@@ -451,7 +450,7 @@ def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
 def _format_paths(paths: Sequence[str]) -> str:
     """Format the first few parameter paths as a list, followed by a count of the rest."""
     more = len(paths) - _MAX_LISTED_PATHS
-    listed = ", ".join(to_current_path(path, "Behaviour") for path in paths[:_MAX_LISTED_PATHS])
+    listed = ", ".join(paths[:_MAX_LISTED_PATHS])
     return lazy_format("{} and {} more", listed, more) if more > 0 else listed
 
 
@@ -551,7 +550,7 @@ OVERRIDE_SOURCE = gettext_noop("set in this scenario; {} in the preset {}")
 
 _OWN_DATA_DEFAULTS = {
     HAZARD_RATIO_PATH: UNKNOWN,
-    "leaving.hazard_ratio_source": "study",
+    "churn.hazard_ratio_source": "study",
     "visits.satisfied_score": 0,
 }
 """The parameters that no preset has, with the values that switch them off."""
@@ -563,7 +562,7 @@ _COMMENT_PATTERN = re.compile(r"(?:^|\s)#\s*(.*?)\s*$")
 class BehaviourParameter:
     """One behaviour parameter, with its value, meaning and source."""
 
-    path: str  # such as ``telling.told_bad``
+    path: str  # such as ``word_of_mouth.told_bad``
     value: float | str  # as written in a behaviour file: a number, a word, or a duration with its unit
     meaning: str  # the description from the schema
     source: str = ""  # comment on its line in the preset or file; see `parse_source_comments`
@@ -684,7 +683,7 @@ def _iter_parameters(model: BaseModel, loc: Loc) -> Iterator[tuple[str, float | 
         value: Any = getattr(model, name)
         if isinstance(value, BaseModel):
             yield from _iter_parameters(value, (*loc, name))
-        elif loc or name not in {*METADATA_KEYS, "worlds"}:
+        elif loc or name not in {*METADATA_KEYS, "parameter_sampling"}:
             yield (
                 format_loc((*loc, name)),
                 format_map_duration(value) if _is_duration(field) else value,

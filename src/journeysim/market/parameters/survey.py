@@ -24,8 +24,8 @@ class SurveyQuestion(NamedTuple):
 
 
 QUESTIONS = {
-    RECOMMENDED: SurveyQuestion("respondents", "telling.probability", "survey_recommended_fraction"),
-    WARNED: SurveyQuestion("respondents", "telling.probability", "survey_warned_fraction"),
+    RECOMMENDED: SurveyQuestion("respondents", "word_of_mouth.probability", "survey_recommended_fraction"),
+    WARNED: SurveyQuestion("respondents", "word_of_mouth.probability", "survey_warned_fraction"),
     NEW_CUSTOMERS: SurveyQuestion(
         "new_customers_asked", "choosing.by_reputation", "survey_new_customers_fraction"
     ),

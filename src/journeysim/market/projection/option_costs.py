@@ -34,7 +34,7 @@ def list_rows_before_costs(
     """Return the metrics that `add_option_costs` is about to change, and the discount rate."""
     effects = _list_effects(option, rules)
     rows = [row._replace(scope=BEFORE_COSTS + row.scope) for row in metrics if row[:3] in effects]
-    return [Metric(*_DISCOUNT, rules.discount), *rows]
+    return [Metric(*_DISCOUNT, rules.discount_rate), *rows]
 
 
 def reapply_option_costs(before: Sequence[Metric], option: MarketOption) -> list[Metric]:

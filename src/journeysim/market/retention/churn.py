@@ -68,7 +68,7 @@ class ChurnCalibration:
     # shape (banks,), mean attraction of the other banks for each bank's customers
     mean_pull: FloatArray
     # shape (banks, segments), factor on the voluntary hazards of each bank's customers. Ours is 1, or is
-    # fitted to `ChurnRules.per_year`. Each rival's is fitted so that its churn rate equals ours.
+    # fitted to `ChurnRules.annual_rate`. Each rival's is fitted so that its churn rate equals ours.
     scale: FloatArray
     # shape (reasons,), factor on each reason's hazard at all banks. It is 1, or is fitted so that service
     # accounts for the share of our churn given by `ChurnRules.for_service`.
@@ -96,7 +96,9 @@ class ChurnProbabilities:
 
 def compute_annual_hazard(rules: ChurnRules) -> float:
     """Return the approximate annual churn hazard for all reasons together."""
-    return float(-np.log1p(-(DEFAULT_ANNUAL_CHURN if rules.per_year == UNKNOWN else float(rules.per_year))))
+    return float(
+        -np.log1p(-(DEFAULT_ANNUAL_CHURN if rules.annual_rate == UNKNOWN else float(rules.annual_rate)))
+    )
 
 
 def compute_contagion(state: State, network: Network, month: int, rules: ChurnRules) -> FloatArray:
@@ -160,7 +162,7 @@ def build_hazard_inputs(
     propensity = state.propensity
     if propensity is not None:
         propensity = propensity * calibration.by_tenure[_find_tenure_band(state.tenure)]
-    satisfied = rules.satisfied * min(calibration.wait_strength, 1.0)
+    satisfied = rules.satisfaction_effect * min(calibration.wait_strength, 1.0)
     if state.shock is not None:
         contagion = contagion + (CHURN_EFFECT - satisfied) * state.shock
     return market_loops.HazardInputs(
@@ -177,7 +179,7 @@ def build_hazard_inputs(
         segments=calibration.scale.shape[1],
         newcomer_months=rules.newcomer_months,
         newcomer=rules.newcomer,
-        praise=rules.heard,
+        praise=rules.reputation,
         typical_reputation=rules.usual_heard,
         satisfied=satisfied,
         typical_satisfaction=rules.usual_satisfied,
@@ -199,7 +201,7 @@ def calibrate_churn(
     """Fit the churn model's scale factors to the customers' current state.
 
     The current month is taken to be typical. ``curves`` gives the churn of some segments, by segment index,
-    and overrides `ChurnRules.per_year` for them. See also `compute_hazards` and `weigh_waiting`.
+    and overrides `ChurnRules.annual_rate` for them. See also `compute_hazards` and `weigh_waiting`.
     """
     pull = _compute_mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
     unscaled = ChurnCalibration(pull, np.ones((state.banks, segments)))
@@ -233,7 +235,7 @@ def calibrate_churn(
             voluntary[is_ours & (state.segment == segment)], max(target_hazard, 0.0)
         )
         rest[segment] = False
-    if rules.per_year != UNKNOWN:
+    if rules.annual_rate != UNKNOWN:
         target_hazard = compute_annual_hazard(rules) / 12 - involuntary
         scale[:, rest] *= solve_hazard_factor(
             voluntary[is_ours & rest[state.segment]], max(target_hazard, 0.0)
@@ -250,7 +252,7 @@ def weigh_waiting(
     """
     hazard = hazard.copy()
     hazard[WAITING] *= strength
-    weakened = rules.satisfied * max(1 - strength, 0.0)
+    weakened = rules.satisfaction_effect * max(1 - strength, 0.0)
     hazard[FIRST_VOLUNTARY:] *= np.exp(weakened * (satisfaction - rules.usual_satisfied))
     return hazard
 
@@ -260,7 +262,7 @@ def _compute_target_hazard(
 ) -> float | None:
     """Convert the configured churn rate to a monthly hazard, or return None if it is unknown."""
     if not curves:
-        return None if rules.per_year == UNKNOWN else compute_annual_hazard(rules) / 12
+        return None if rules.annual_rate == UNKNOWN else compute_annual_hazard(rules) / 12
     size = np.bincount(state.segment[state.bank == OURS])
     by_segment = [
         -np.log(curves[segment].retained_share(1)) if segment in curves else compute_annual_hazard(rules) / 12

@@ -103,7 +103,7 @@ def _sum_margins(
     retained = np.cumprod(1 - np.minimum(churn, 1.0), axis=0)
     net = ledger.compute_margins(rules) - ledger.compute_retention_cost(rules)
     margin = np.divide(net, ledger.customers, out=np.zeros_like(net), where=ledger.customers > 0)
-    discount = (1 + rules.discount) ** (-np.arange(1, LIFETIME_MONTHS + 1) / MONTHS_PER_YEAR)
+    discount = (1 + rules.discount_rate) ** (-np.arange(1, LIFETIME_MONTHS + 1) / MONTHS_PER_YEAR)
     values = (discount[:, None] * retained * _extend_to_lifetime(margin) * state_factor).sum(axis=0)
     return np.where(projection.option_state.initial_customers > 0, values, np.nan)
 

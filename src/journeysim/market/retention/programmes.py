@@ -53,9 +53,9 @@ def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
     programme that is already running on the first day counts as established: it runs throughout the warm-up,
     so that the baseline is calibrated with it.
     """
-    start, end, first_day = programme.from_, programme.until, market.first_day
-    has_begun = start is None or start < first_day or count_whole_months(first_day, start) <= elapsed
-    return has_begun and (end is None or max(elapsed, 0) <= count_whole_months(first_day, end))
+    start, end, start_date = programme.from_, programme.until, market.start_date
+    has_begun = start is None or start < start_date or count_whole_months(start_date, start) <= elapsed
+    return has_begun and (end is None or max(elapsed, 0) <= count_whole_months(start_date, end))
 
 
 def count_win_back_warm_up_months(market: Market) -> int:
@@ -92,7 +92,7 @@ def compute_programme_effects(
     factor[ours] = option.memory.get(_REFERRED_CHURN, factor)[ours]
     if state_factor is not None:
         factor *= state_factor
-    for name, programme, effect in _iter_active_programmes(option, "churn", elapsed):
+    for name, programme, effect in _iter_active_programmes(option, "churn_factor", elapsed):
         covered[name] = ours & _apply_filters(option, programme, state.tenure)
         factor[covered[name]] *= effect
     for name, programme, effect in _iter_active_programmes(option, "win_back", elapsed):
@@ -103,7 +103,7 @@ def compute_programme_effects(
             left = ~ours & (state.left_bank == OURS) & (state.left_month == month - programme.after_months)
             covered[name] = left & _apply_filters(option, programme, option.memory[_TENURE_AT_CHURN])
             not_recruited[covered[name]] *= 1 - effect
-    for name, programme, effect in _iter_active_programmes(option, "referral", elapsed):
+    for name, programme, effect in _iter_active_programmes(option, "referral_conversion_rate", elapsed):
         sender, recipient = recommendations
         is_eligible = _apply_filters(option, programme, state.tenure)[sender]
         times = np.bincount(recipient[is_eligible], minlength=state.people) * ~ours
@@ -192,6 +192,6 @@ def _apply_filters(option: OptionState, programme: Programme, tenure: IntArray) 
         passes &= np.isin(state.segment, [option.market.segments.index(name) for name in programme.segments])
     if programme.states:
         passes &= np.any([option.states.members[name].months_left > 0 for name in programme.states], axis=0)
-    if programme.first_months is not None:
-        passes &= tenure < programme.first_months
+    if programme.max_tenure_months is not None:
+        passes &= tenure < programme.max_tenure_months
     return passes

@@ -1,6 +1,7 @@
 """One person's monthly churn in plain Python, as a readable reference for the C code.
 
-Runs use only compiled/market/churn.c and compiled/market/customer_moves.c. The sources are listed in ``churn``.
+Runs use only compiled/market/churn.c and compiled/market/customer_moves.c. The sources are listed in
+``churn``.
 """
 
 from __future__ import annotations

@@ -102,7 +102,7 @@ def _follow(
     projection: Projection, chains: Iterable[_Chain], churn: FloatArray
 ) -> tuple[FloatArray, FloatArray]:
     """Return a group's monthly churn and margin factor, given the ``churn`` outside every state."""
-    involuntary, rules = _get_involuntary_hazard(projection), projection.option_state.behaviour.leaving
+    involuntary, rules = _get_involuntary_hazard(projection), projection.option_state.behaviour.churn
     switching, margin = np.maximum(_to_hazard(churn) - involuntary, 0.0), np.ones(churn.shape)
     # A given churn rate replaces the hazard, which the other states' factors then multiply.
     for form, start, entry in sorted(chains, key=lambda chain: chain.form.churn_per_year is None):
@@ -138,7 +138,7 @@ def _get_todays_factor(projection: Projection) -> FloatArray | float:
 
 
 def _get_involuntary_hazard(projection: Projection) -> float:
-    rules = projection.option_state.behaviour.leaving
+    rules = projection.option_state.behaviour.churn
     return (rules.died + rules.moved) / MONTHS_PER_YEAR
 
 

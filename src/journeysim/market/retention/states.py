@@ -156,7 +156,7 @@ def _count_causes(option: OptionState, members: Members, visits: Visits, month: 
         for names, (_day, person, outcome) in branch.ended:
             np.add.at(causes, person[np.isin(names, form.outcomes)[outcome]], 1)
     if form.bad_visits:
-        is_bad = (visits.bank == OURS) & (visits.score < option.behaviour.telling.bad_below)
+        is_bad = (visits.bank == OURS) & (visits.score < option.behaviour.word_of_mouth.bad_below)
         bad_visits = np.bincount(visits.person[is_bad], minlength=causes.size)
         for nth in range(bad_visits.max()):
             person = np.flatnonzero(bad_visits > nth)
@@ -182,12 +182,10 @@ def compute_state_hazard_factor(option: OptionState, month: int, elapsed: int) -
             continue
         if usual is None:
             attraction = option.compute_attraction(elapsed)
-            contagion = compute_contagion(state, option.network, month, behaviour.leaving)
-            hazard = compute_hazards(
-                state, contagion, attraction, option.calibration.churn, behaviour.leaving
-            )
+            contagion = compute_contagion(state, option.network, month, behaviour.churn)
+            hazard = compute_hazards(state, contagion, attraction, option.calibration.churn, behaviour.churn)
             usual = hazard[FIRST_VOLUNTARY:].sum(axis=0)
-        target = compute_switching_hazard(each.form.churn_per_year, behaviour.leaving)
+        target = compute_switching_hazard(each.form.churn_per_year, behaviour.churn)
         np.divide(target, usual, out=level, where=(each.months_left > 0) & (usual > 0))
         mean = _average_by_segment(option, state.bank == OURS, usual)
         each.churn_factor = np.divide(target, mean, out=np.ones(mean.size), where=mean > 0)

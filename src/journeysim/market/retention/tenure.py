@@ -57,7 +57,7 @@ class TenureCurve:
 
         The curve's level is 1.
         """
-        variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
+        variance = 0.0 if rules.heterogeneity == UNKNOWN else float(rules.heterogeneity) ** 2
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
 
     def cumulative_hazard(self, months: FloatArray | IntArray) -> FloatArray:
@@ -106,7 +106,7 @@ class TenureCurve:
     def annual_churn(self) -> float:
         """The annual churn rate of the whole customer base, compounded from its monthly rate.
 
-        This is the quantity that `ChurnRules.per_year` specifies.
+        This is the quantity that `ChurnRules.annual_rate` specifies.
         """
         return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
@@ -148,11 +148,12 @@ def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCu
     """Fit the baseline's customer survival curve for each segment.
 
     Only segments with a churn rate or a spread of churn propensities have a curve. The keys are segment
-    indices. `ChurnRules.per_year` describes the steady state, but a segment's rate describes today's tenures.
+    indices. `ChurnRules.annual_rate` describes the steady state, but a segment's rate describes today's
+    tenures.
     """
     shape, curves = TenureCurve.from_rules(rules), {}
-    if UNKNOWN not in (rules.spread, rules.per_year):
-        overall = shape.solve_level(lambda curve: curve.annual_churn, float(rules.per_year))
+    if UNKNOWN not in (rules.heterogeneity, rules.annual_rate):
+        overall = shape.solve_level(lambda curve: curve.annual_churn, float(rules.annual_rate))
         curves = dict.fromkeys(range(len(market.segments)), replace(overall, tenures=market.tenures))
     for name, churn in market.churn_per_year.items():
         curves[market.segments.index(name)] = replace(shape, tenures=market.tenures).solve_level(
@@ -177,7 +178,7 @@ def sample_initial_tenures(
         people = np.arange(state.people)
         u = streams.uniforms("tenure", DrawId.of(people, 0, np.zeros_like(people)))
         state.tenure[:] = np.minimum(recorded, LIFETIME_MONTHS)[(u * len(recorded)).astype(np.int64)]
-    if rules.spread != UNKNOWN:
+    if rules.heterogeneity != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():
         members = np.flatnonzero(state.segment == segment)

@@ -96,7 +96,7 @@ class MarketRules(OwnRules):
         A single value applies to all customers.
 
         With a constant hazard h, a share exp(-h) of the customers stays for a year. The result is not
-        rescaled to ``leaving.per_year``. Death and moving away are added to it, and an option's prices,
+        rescaled to ``churn.annual_rate``. Death and moving away are added to it, and an option's prices,
         closures and programmes multiply it. The rule can be called more than once a month.
         """
         return None

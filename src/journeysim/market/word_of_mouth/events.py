@@ -5,7 +5,7 @@ An event reaches its first viewers in its month. Everybody who hears it for the 
 a story of a visit is told to. Retellings pass through the scenario's model like any other story. The event
 keeps growing if
 
-    retold * (telling.told_good or telling.told_bad) > 1
+    retold * (rules.told_good or rules.told_bad) > 1
 
 until it runs out of people who have not heard it (Reed-Frost; see `well_mixed`).
 """
@@ -134,7 +134,7 @@ def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposu
 
     Each listener retells at most one good and one bad story per bank.
     """
-    streams, telling = month.luck, month.behaviour.telling
+    streams, rules = month.luck, month.behaviour.word_of_mouth
     kind = 2 * stories.bank[exposures.story] + (stories.sign[exposures.story] > 0)
     _, first = np.unique(kind * month.network.people + exposures.recipient, return_index=True)
     exposures = exposures[first]
@@ -149,7 +149,7 @@ def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposu
         source,
         key=key,
         sender=exposures.recipient.astype(np.int32),
-        audience=compute_audience_sizes(u, source.sign, factor, telling),
+        audience=compute_audience_sizes(u, source.sign, factor, rules),
         depth=source.depth + (1 if exposures.hops is None else exposures.hops.astype(np.int64)),
         origin=source.ids(streams),
     )

@@ -69,15 +69,19 @@ class ReviewModel:
 
         The change is returned as a public reputation.
         """
-        visits, telling, memory = month.visits, month.behaviour.telling, month.memory
+        visits, word_of_mouth, memory = month.visits, month.behaviour.word_of_mouth, month.memory
         banks = month.people.banks
-        notable = np.flatnonzero((visits.score > telling.good_above) | (visits.score < telling.bad_below))
+        notable = np.flatnonzero(
+            (visits.score > word_of_mouth.good_above) | (visits.score < word_of_mouth.bad_below)
+        )
         if month.horizon_month <= 0:
             score_bin = np.rint(np.interp(visits.score[notable], (-1, 1), (0, _SCORE_BINS.size - 1)))
             cell = visits.bank[notable] * _SCORE_BINS.size + score_bin.astype(np.int64)
             histogram = np.bincount(cell, minlength=banks * _SCORE_BINS.size).reshape(banks, -1)
             weight = np.ones(histogram.shape)
-            weight[OURS] = self._find_factor((telling.good_above + telling.bad_below) / 2 > _SCORE_BINS)
+            weight[OURS] = self._find_factor(
+                (word_of_mouth.good_above + word_of_mouth.bad_below) / 2 > _SCORE_BINS
+            )
             memory["review_scores"] = memory.get("review_scores", 0) + histogram * weight
             if self.edit is not None:
                 added = _sum_edits(self.edit, visits.person[notable], visits.bank[notable], score_bin)
@@ -89,7 +93,7 @@ class ReviewModel:
         ratings: _StarRatings = memory["reviews"]
 
         posts, rounding = month.luck.pairs("reviews", visits.luck_address[notable])
-        factor = self._find_factor(visits.score[notable] < telling.bad_below)
+        factor = self._find_factor(visits.score[notable] < word_of_mouth.bad_below)
         is_posted = posts < self.form.posted * np.where(visits.bank[notable] == OURS, factor, 1.0)
         posted = notable[is_posted]
         bank = visits.bank[posted]

@@ -26,8 +26,8 @@ def disable_word_of_mouth(behaviour: Behaviour) -> Behaviour:
     """
     return behaviour.model_copy(
         update={
-            "telling": behaviour.telling.model_copy(update={"probability": 0.0}),
+            "word_of_mouth": behaviour.word_of_mouth.model_copy(update={"probability": 0.0}),
             "complaints": behaviour.complaints.model_copy(update={"media_reach": 0}),
-            "leaving": behaviour.leaving.model_copy(update={"contagion": 0.0}),
+            "churn": behaviour.churn.model_copy(update={"contagion": 0.0}),
         }
     )

@@ -1,9 +1,9 @@
 """The well-mixed model: anybody is equally likely to hear anybody, as in the Bass model.
 
-A story told to n people reaches n / (1 - telling.relay) people on average, drawn from the whole market. That
-is the volume of the cascade, and the share of strong exposures is the cascade's as well, so the two models
-differ only in who hears. If a share I of the market retells a story to c people each, the share F that has
-heard it grows in a month by
+A story told to n people reaches n / (1 - word_of_mouth.relay) people on average, drawn from the whole market.
+That is the volume of the cascade, and the share of strong exposures is the cascade's as well, so the two
+models differ only in who hears. If a share I of the market retells a story to c people each, the share F that
+has heard it grows in a month by
 
     (1 - F) * (1 - exp(-c * I))
 
@@ -24,7 +24,7 @@ from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 from journeysim.market.word_of_mouth.stories import sample_recipients
 
 _MAX_RELAY = 0.9
-"""Upper limit on ``telling.relay``, because at 1 the number of exposures would be infinite."""
+"""Upper limit on ``word_of_mouth.relay``, because at 1 the number of exposures would be infinite."""
 
 
 class WellMixedModel:
@@ -33,7 +33,7 @@ class WellMixedModel:
     def spread(self, month: MarketMonth) -> Exposures:
         """Choose this month's listeners for each word-of-mouth story at random from the whole population."""
         stories, network = month.stories, month.network
-        relay = min(month.behaviour.telling.relay, _MAX_RELAY)
+        relay = min(month.behaviour.word_of_mouth.relay, _MAX_RELAY)
         rounding = month.luck.uniforms("mixed/count", stories.key)
         count = (stories.audience / (1 - relay) + rounding).astype(np.int32)
         strangers = Network.without_ties(network.people)

@@ -125,7 +125,7 @@ def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Itera
         *_describe(
             _("service {change}"), [format_duration(each.planned[name].service_min) for each in (now, before)]
         ),
-        *_describe(_("fail {change}"), [format_share(point.fails) for point in points]),
+        *_describe(_("fail {change}"), [format_share(point.failure_rate) for point in points]),
         *_describe(
             _("drop out {change}"), [format_share(each.planned[name].loss_share) for each in (now, before)]
         ),

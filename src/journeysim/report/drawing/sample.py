@@ -42,7 +42,7 @@ def find_largest_branch(scenario: Scenario) -> int:
     """Return the index of our bank's open branch with the most customers in the baseline."""
     market = scenario.baseline_option.market
     branches = () if market is None else market.banks[0].branches
-    sizes = [branch.customers if branch.journey.arrivals.scale else -1 for branch in branches]
+    sizes = [branch.customers if branch.journey.arrivals.volume_factor else -1 for branch in branches]
     return sizes.index(max(sizes)) if sizes else 0
 
 
@@ -51,7 +51,7 @@ def select_largest_branch(scenario: Scenario, option: Option) -> Option:
     if option.market is None or not (index := find_largest_branch(scenario)):
         return option
     journey = option.market.banks[0].branches[index].journey
-    days = list_open_days(journey, option.market.first_day, len(option.days))
+    days = list_open_days(journey, option.market.start_date, len(option.days))
     return replace(option, journey=journey, days=days or option.days)
 
 

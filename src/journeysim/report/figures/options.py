@@ -446,7 +446,7 @@ def gains_by_world(
     currency, metric = choose_currency(metrics, currency), to_former_metric(metric)
     sampling: SamplingMethod = "spread"
     if isinstance(metrics, Run):
-        baseline, sampling = baseline or metrics.scenario.baseline, metrics.scenario.worlds
+        baseline, sampling = baseline or metrics.scenario.baseline, metrics.scenario.parameter_sampling
     metrics = require_table(
         metrics, "metrics", ("option", "replication", "scope", "name", "metric", "month", "value")
     )

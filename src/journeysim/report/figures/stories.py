@@ -244,7 +244,7 @@ def _draw_town(axes: Axes, exposures: pl.DataFrame, month: int, points: FloatArr
     share = count / market.people
     heading = _("Month {month} ({date})\n{count:,} have heard ({share})").format(
         month=month,
-        date=f"{add_months(market.first_day, month - 1):%Y-%m}",
+        date=f"{add_months(market.start_date, month - 1):%Y-%m}",
         count=count,
         share=f"{share:.0%}" if 0.01 <= share <= 0.99 else f"{share:.1%}",
     )

@@ -31,7 +31,6 @@ from journeysim.answer import (
 )
 from journeysim.answer.recommendation import Recommendation, describe_changes
 from journeysim.answer.wording.settings import name_setting
-from journeysim.journey import to_current_path
 from journeysim.language import _, capitalise, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
@@ -175,7 +174,7 @@ def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> Option
 def _is_vague(change: Finding) -> bool:
     """Return whether a change can only be given by its path, or without its value."""
     path = change.facts.get("key")
-    return path is not None and (change.kind != "setting" or name_setting(path) == to_current_path(path))
+    return path is not None and (change.kind != "setting" or name_setting(path) == path)
 
 
 def _compose_headline(

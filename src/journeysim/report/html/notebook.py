@@ -177,7 +177,7 @@ def _render_journey(journey: Journey) -> str:
             touchpoint.stage,
             touchpoint.queue or "",
             ", ".join(journey.groups_serving(journey.lines_of(touchpoint))),
-            _format_service_time(journey, touchpoint.service),
+            _format_service_time(journey, touchpoint.service_time),
         )
         for name, touchpoint in journey.touchpoints.items()
     ]

@@ -82,7 +82,7 @@ def _describe_complaint_cost(card: Scorecard, extra: float) -> list[str]:
 
 def describe_discounting(card: Scorecard) -> str:
     """Return a note that explains how the net present value (NPV) is calculated."""
-    rate = card.run.scenario.behaviour.behaviour.money.discount
+    rate = card.run.scenario.behaviour.behaviour.money.discount_rate
     return _(
         "The NPV is the change in income minus the change in costs, discounted at {rate} a year."
     ).format(rate=f"{100 * rate:g}%")

@@ -32,7 +32,6 @@ from journeysim.answer import (
 )
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.files import write_atomically
-from journeysim.journey import to_current_data
 from journeysim.language import (
     Language,
     MapLanguage,
@@ -111,7 +110,7 @@ def _render_run_report(run: Run) -> str:
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
     answers, picture = describe_main_effects(run), render_journey_picture(run)
-    scenario_yaml = to_yaml(to_current_data(dict(scenario.resolved), "ScenarioFile"))
+    scenario_yaml = to_yaml(dict(scenario.settings))
     page = load_template("report/html/report.html.j2").render(
         _=_,
         language=get_language(),

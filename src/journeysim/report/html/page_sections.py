@@ -21,7 +21,7 @@ from journeysim.answer import (
 )
 from journeysim.errors import Problem, format_inline_value
 from journeysim.experience import ExperienceRules
-from journeysim.journey import get_nested, to_current_data, to_current_path
+from journeysim.journey import get_nested
 from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
 from journeysim.market import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
@@ -109,7 +109,7 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
     assumptions = collect_assumptions(run.scenario)
     in_market = run.scenario.baseline_option.market is not None
     # A run saved by an earlier version lacks any parameters added to its preset since.
-    behaviour = run.scenario.resolved["behaviour"]
+    behaviour = run.scenario.settings["behaviour"]
     used = [
         parameter
         for parameter in assumptions.parameters
@@ -122,7 +122,7 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
     def table(caption: str, parameters: Sequence[BehaviourParameter]) -> DataTable:
         rows = tuple(
             (
-                to_current_path(parameter.path, "Behaviour"),
+                parameter.path,
                 parameter.text,
                 _(parameter.meaning),
                 format_source(parameter.source),
@@ -149,7 +149,7 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
     """Tabulate each uncertain parameter's sampling range, or note that the scenario fixes its value."""
     rows = tuple(
         (
-            to_current_path(number.path, "Behaviour"),
+            number.path,
             _("set by the scenario")
             if number.entered
             else _("{low} to {high}").format(low=f"{number.low:g}", high=f"{number.high:g}"),
@@ -168,7 +168,7 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
 def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
     """Build a table that describes the given what-if options and lists the settings that they change."""
     chosen = [option for option in scenario.options if option.name in names]
-    option_documents = scenario.resolved.get("options", {})
+    option_documents = scenario.settings.get("options", {})
     labels = [
         _("{option} (baseline)").format(option=option.name)
         if option.name == scenario.baseline
@@ -197,11 +197,8 @@ def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> lis
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
-        *(
-            f"{path}: {format_inline_value(value)}"
-            for path, value in to_current_data(document.get("set") or {}, ".Change").items()
-        ),
-        *(_("{path}: removed").format(path=to_current_path(path)) for path in document.get("remove") or ()),
+        *(f"{path}: {format_inline_value(value)}" for path, value in (document.get("set") or {}).items()),
+        *(_("{path}: removed").format(path=path) for path in document.get("remove") or ()),
         f"processes: {', '.join(option.processes)}" if option.processes else "",
         _("only {days}").format(days=_format_period(period)) if period else "",
         _("the effect of training halves every {n} months").format(n=f"{months:g}") if months else "",

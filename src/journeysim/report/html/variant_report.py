@@ -10,7 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 
 from journeysim.answer import VariantComparison, recommend_option
-from journeysim.journey import to_current_data
+from journeysim.journey import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
@@ -52,7 +52,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 def _describe_variant(changes: Mapping[str, Any]) -> str:
     """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
-    changes = to_current_data(dict(changes), "VariantFile")
+    changes = adopt_names(Document(changes, ""), [], "VariantFile").data
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
         f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"

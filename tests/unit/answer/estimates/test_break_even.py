@@ -37,14 +37,14 @@ def build_break_even(without_effect, *programmes, npv=(90, 100, 110)):
             build_break_even(-100, {"win_back": 0.14}),
             "X pays off if it wins back more than 7% of lost customers.",
         ),
-        (build_break_even(-25, {"churn": 0.5}), "X pays off if it cuts switching by more than 10%."),
+        (build_break_even(-25, {"churn_factor": 0.5}), "X pays off if it cuts switching by more than 10%."),
         (
-            build_break_even(-100, {"referral": 0.01}),
+            build_break_even(-100, {"referral_conversion_rate": 0.01}),
             "X pays off if more than 0.5% of recommendations win a customer.",
         ),
         (build_break_even(-300, {"stars": 2}), "X pays off if it adds more than 1.5 stars to a review."),
         (
-            build_break_even(-25, CALL, {"churn": 0.5}),
+            build_break_even(-25, CALL, {"churn_factor": 0.5}),
             "X pays off if its programmes achieve more than 20% of their assumed effects.",
         ),
         (
@@ -89,8 +89,8 @@ def test_break_even_is_also_given_with_the_terminal_value(npv, with_terminal_val
 def run_option(programme, option=None, replications=2, **market):
     options = {"Today": {}, "Option": {"set": {"market.programmes.P": programme}} | (option or {})}
     market = {"customers": 400, "months": 36, "churn_per_year": {"young": 0.2, "old": 0.2}} | market
-    scenario = {"scenario": "Test", "journey": BRANCH, "options": options, "worlds": "none"}
-    text = to_yaml(scenario | {"market": market | {"burn_in_months": 2}})
+    scenario = {"scenario": "Test", "journey": BRANCH, "options": options, "parameter_sampling": "none"}
+    text = to_yaml(scenario | {"market": market | {"warm_up_months": 2}})
     return simulate(parse_scenario(text, "scenario.yaml"), replications=replications)
 
 
@@ -138,8 +138,8 @@ def test_short_run_gives_three_year_cost_and_npv():
     [
         (CALL, {}, {}),
         slow_param({"win_back": 0.3, "after_months": 2, "cost_each": 15}, {}, {}),
-        slow_param({"churn": 0.3, "first_months": 12, "cost_each": 1}, {"cost_once": 2000}, {}),
-        ({"referral": 0.03, "cost_each": 20}, {"cost_per_year": 2000}, {}),
+        slow_param({"churn_factor": 0.3, "max_tenure_months": 12, "cost_each": 1}, {"cost_once": 2000}, {}),
+        ({"referral_conversion_rate": 0.03, "cost_each": 20}, {"cost_per_year": 2000}, {}),
         slow_param({"stars": 1, "cost_each": 5}, {}, {"word_of_mouth": REVIEWS}),
         slow_param(CALL | {"cost_each": 10}, {"new_customers": 40, "cost_once": 30000}, {}),
     ],

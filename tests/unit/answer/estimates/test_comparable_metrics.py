@@ -125,9 +125,9 @@ staff:
   advisers: {count: 2, serves: [desk line], cost_per_hour: 35}
 queues: {line: {}, desk line: {}}
 touchpoints:
-  counter: {stage: Transact, queue: line, service: {gamma: {mean: 6 min, cv: 0.7}}}
-  desk: {stage: Advise, queue: desk line, service: {gamma: {mean: 18 min, cv: 0.5}}}
-  app: {stage: Transact, channel: app, service: {constant: 2 min}}
+  counter: {stage: Transact, queue: line, service_time: {gamma: {mean: 6 min, cv: 0.7}}}
+  desk: {stage: Advise, queue: desk line, service_time: {gamma: {mean: 18 min, cv: 0.5}}}
+  app: {stage: Transact, channel: app, service_time: {constant: 2 min}}
 """
 BY_APP = "{needs.transfer.share: 0, needs.online.share: 0.8}"
 SERVICE_LEVEL = "wait_within_target_fraction"
@@ -174,7 +174,7 @@ needs: {leaflet: {share: 1, start: shelf}}
 arrivals: {per_hour: 10}
 staff: {}
 queues: {}
-touchpoints: {shelf: {stage: Serve, service: {constant: 1 min}}}
+touchpoints: {shelf: {stage: Serve, service_time: {constant: 1 min}}}
 """
 DESK = """
   Desk:
@@ -182,7 +182,7 @@ DESK = """
       staff.clerk: {count: 1, serves: [line], cost_per_hour: 20}
       queues.line: {}
       touchpoints.shelf.queue: line
-      touchpoints.shelf.service: {gamma: {mean: 5 min, cv: 0.7}}
+      touchpoints.shelf.service_time: {gamma: {mean: 5 min, cv: 0.7}}
 """
 
 

@@ -25,8 +25,8 @@ replications: 3
 options:
   Today: {}
   More: {set: {staff.tellers.count: 4}}
-  Busy: {set: {arrivals.scale: 1.3}}
-  Busy, more: {set: {arrivals.scale: 1.3, staff.tellers.count: 4}}
+  Busy: {set: {arrivals.volume_factor: 1.3}}
+  Busy, more: {set: {arrivals.volume_factor: 1.3, staff.tellers.count: 4}}
 """
 CONTRASTS = "contrasts:\n  Worth more when busy: {of: ['Busy, more', Busy], less: [More, Today]}\n"
 

@@ -22,7 +22,7 @@ from journeysim.journey import compute_case_steps, load_journey
 
 MONDAY = date(2027, 1, 4)
 SCALE = 100
-BUSY = {"arrivals.scale": SCALE, "staff.advisers.count": 1000}
+BUSY = {"arrivals.volume_factor": SCALE, "staff.advisers.count": 1000}
 """Gives 24,000 cases in 20 days with no waiting, so a share has a standard error of 0.003."""
 
 
@@ -82,7 +82,7 @@ def test_weekends_count_as_elapsed_time(after, share):
 
 def test_failed_service_has_a_cost_and_is_not_a_success():
     found = at_scale(
-        {"touchpoints.sign.fails": 0.25, "touchpoints.sign.cost": 0.004, "touchpoints.talk.cost": 0},
+        {"touchpoints.sign.failure_rate": 0.25, "touchpoints.sign.cost": 0.004, "touchpoints.talk.cost": 0},
         [PATIENCE],
     )
     assert_near(found, {"signed": 6.3, "sign: unserved (failed)": 2.1, "step_cost_per_day": 8.4 * 0.004})
@@ -102,13 +102,13 @@ def test_funnel_counts_each_case_once_per_step():
 
 @pytest.mark.parametrize(("channel", "outcome"), [("", "unserved"), ("app", "signed")])
 def test_only_another_channel_completes_a_case_after_abandonment(channel, outcome):
-    last = {"stage": "End", "channel": channel, "service": {"constant": "1 min"}}
+    last = {"stage": "End", "channel": channel, "service_time": {"constant": "1 min"}}
     changes = {
         "queues.desk": {"patience": {"constant": "1 min"}},
         "staff.nobody": {"count": {"09:00": 0, "16:59": 1}, "serves": ["desk"]},
         "hours": {"mon-fri": "09:00-17:00"},
         "touchpoints.sign.queue": "desk",
-        "touchpoints.sign.if_reneged": "last",
+        "touchpoints.sign.if_abandoned": "last",
         "touchpoints.last": last | {"next": [{"to": "leave", "outcome": "signed"}]},
     }
     found = simulate(mortgage(changes), 10)
@@ -128,7 +128,7 @@ QUERY = {
     "needs": {"mortgage": {"share": 0.5, "start": "talk"}, "query": {"share": 0.5, "start": "query"}},
     "touchpoints.query": {
         "stage": "Ask",
-        "service": {"constant": "1 min"},
+        "service_time": {"constant": "1 min"},
         "next": [{"to": "query", "probability": 0.6, "after": "1 day"}, {"to": "leave"}],
     },
     AFTER: "56 days",
@@ -180,7 +180,7 @@ def test_log_shorter_than_a_case_is_reported(tmp_path):
 
 def test_open_cases_continue_after_a_map_change():
     before = mortgage({DROPS: 0}, [PATIENCE])
-    at_once = before.patched({"touchpoints.talk.next": [{"to": "sign"}], "arrivals.scale": 0.001})
+    at_once = before.patched({"touchpoints.talk.next": [{"to": "sign"}], "arrivals.volume_factor": 0.001})
     no_signing = at_once.patched(
         {"touchpoints.talk.next": [{"to": "leave", "outcome": "signed"}]}, ["touchpoints.sign"]
     )
@@ -211,7 +211,9 @@ def test_expected_visits_allow_for_withdrawals(patience):
     delay = {"uniform": {"low": "1 day", "high": "14 days"}}
     journey = mortgage(BUSY | {"hours": {"every day": "09:00-17:00"}, AFTER: delay, PATIENCE: patience})
     (batch,) = simulate_batches(
-        journey.patched({"arrivals.scale": 1000}), list_open_days(journey, MONDAY, 1), RandomStreams(1, 0)
+        journey.patched({"arrivals.volume_factor": 1000}),
+        list_open_days(journey, MONDAY, 1),
+        RandomStreams(1, 0),
     )
     waiting = 1 - np.mean(batch.endings.outcome >= 0)
     assert compute_case_steps(journey)[1, 0] == pytest.approx(waiting, abs=0.015)

@@ -78,7 +78,7 @@ def list_warnings(journey):
         ({"hours.mon-fri": "10:00-12:00, 14:00-16:00", f"{SHIFT}.hours": "13:00-18:00"}, 25, 25),
         ({"staff.temps": {"count": 1, "serves": ["tray"], "cost_per_hour": 20}}, 80, 80),
         (SATURDAY | {"staff.scribes.absent": {"tue, sat": 1}}, 45, 60),
-        ({"staff.scribes.sick": 1}, 0, 50),
+        ({"staff.scribes.sickness_rate": 1}, 0, 50),
     ],
 )
 def test_weekly_hours_worked_and_paid(changes, worked, paid):
@@ -100,7 +100,7 @@ def test_utilisation_counts_the_whole_shift():
 
 
 def test_sickness_takes_whole_shifts_also_on_closed_days():
-    changes = {f"{SHIFT}.on": "sat", f"{SHIFT}.people": 4, "staff.scribes.sick": 0.5}
+    changes = {f"{SHIFT}.on": "sat", f"{SHIFT}.people": 4, "staff.scribes.sickness_rate": 0.5}
     found = simulate(office(changes), days=40)
     done = found["outcome", "settled", "cases_per_day"] * 40
     assert round(done) % 10 == 0
@@ -109,7 +109,7 @@ def test_sickness_takes_whole_shifts_also_on_closed_days():
 
 
 def test_engines_agree():
-    journey = office(SATURDAY | {"staff.scribes.sick": 0.2, "arrivals.per_hour": 2})
+    journey = office(SATURDAY | {"staff.scribes.sickness_rate": 0.2, "arrivals.per_hour": 2})
     assert simulate(journey, 5, "simpy") == pytest.approx(simulate(journey, 5), rel=0, abs=0, nan_ok=True)
 
 

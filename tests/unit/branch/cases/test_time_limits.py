@@ -54,7 +54,7 @@ def test_escalation_and_lateness_reach_the_market():
         "Felt": {"set": felt},
         "Escalate": {"set": felt | {"needs.claim.deadline.after": "2 days"}},
     }
-    market = {"customers": 300, "months": 4, "burn_in_months": 1}
+    market = {"customers": 300, "months": 4, "warm_up_months": 1}
     scenario = {"scenario": "Late", "journey": journey, "market": market, "options": options}
     run = journeysim.run(scenario, replications=2, jobs=1, progress=None)
     assert run["Felt"]["customers_end"] < run["Today"]["customers_end"]

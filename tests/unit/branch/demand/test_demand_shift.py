@@ -38,13 +38,13 @@ def test_identical_map_has_identical_demand():
 @pytest.mark.parametrize(
     ("changes", "coming"),
     [
-        ({"arrivals.scale": 1.5}, 1.5 * USUAL),
-        ({"arrivals.scale": 0.5}, 0.5 * USUAL),
+        ({"arrivals.volume_factor": 1.5}, 1.5 * USUAL),
+        ({"arrivals.volume_factor": 0.5}, 0.5 * USUAL),
         # 80% of the customers from the last half hour come at another time.
         ({"hours.close": "10:30"}, 2 * (26 + 0.8 * 6) * SHARES),
         ({"arrivals.day_of_week.tue": 0}, (32 + 0.8 * 32) * SHARES),
         # The scale also applies to customers who come at another time.
-        ({"hours.close": "10:30", "arrivals.scale": 0.5}, (26 + 0.8 * 6) * SHARES),
+        ({"hours.close": "10:30", "arrivals.volume_factor": 0.5}, (26 + 0.8 * 6) * SHARES),
         # The map itself moves the displaced arrivals to other hours.
         (
             {"hours.open": "08:00", "hours.close": "10:00", "arrivals.per_hour": {"08:00": 12, "09:00": 20}},
@@ -71,14 +71,14 @@ def test_visit_ratio_follows_the_map(changes: dict[str, Any], coming: np.ndarray
 @pytest.mark.parametrize(
     ("changes", "passes", "missed", "lost"),
     [
-        ({"arrivals.scale": 0.5}, False, 0, 0),
+        ({"arrivals.volume_factor": 0.5}, False, 0, 0),
         ({"hours.close": "10:30"}, False, 12, 0.2 * 12),
-        ({"hours.close": "10:30", "arrivals.scale": 0.5}, False, 6, 0.2 * 6),
+        ({"hours.close": "10:30", "arrivals.volume_factor": 0.5}, False, 6, 0.2 * 6),
         ({"arrivals.day_of_week.tue": 0}, False, 32, 0.2 * 32),
-        ({"arrivals.scale": 0}, False, 64, 64),
+        ({"arrivals.volume_factor": 0}, False, 64, 64),
         ({"staff.tellers.count": 0}, False, 64, 64),
         # After a temporary closure, customers can come in a later month.
-        ({"arrivals.scale": 0}, True, 64, 0.2 * 64),
+        ({"arrivals.volume_factor": 0}, True, 64, 0.2 * 64),
         ({"staff.tellers.count": 0}, True, 64, 0.2 * 64),
     ],
 )
@@ -129,7 +129,7 @@ def test_option_can_redefine_segments():
 
 
 def test_crowding_preserves_visit_frequency():
-    half = expected({"arrivals.scale": 0.5})
+    half = expected({"arrivals.volume_factor": 0.5})
     assert_allclose(half.crowding(half.ratio), 2)
     early = expected({"hours.close": "10:30"})
     assert_allclose(early.crowding(early.ratio), 32 / 26)
@@ -140,7 +140,7 @@ BOOKED = {"arrivals.appointments": {"every": "1 h", "taken": 0.75}}
 
 
 def test_unmet_appointment_demand_is_lost():
-    busier = expected({"arrivals.scale": 2}, BOOKED)
+    busier = expected({"arrivals.volume_factor": 2}, BOOKED)
     assert_allclose(busier.booked, 6 * SHARES)
     assert_allclose(busier.ratio, (2 * 64 + 6) / (64 + 6))
     assert_allclose(expected({"staff.tellers.count": 4}, BOOKED).ratio, 1)
@@ -164,7 +164,7 @@ def test_walk_ins_can_replace_appointments():
 
     def without_any(scale: float) -> ExpectedVisits:
         return ExpectedVisits.between(
-            usual, make_journey(changed(SMALL, {"arrivals.scale": scale})), WEEK, 0.8
+            usual, make_journey(changed(SMALL, {"arrivals.volume_factor": scale})), WEEK, 0.8
         )
 
     everybody = without_any(70 / 64)

@@ -43,7 +43,7 @@ def test_members_return_after_time_away_across_midnight(engine: str, hours: dict
 
 def test_visit_counts_on_its_start_day() -> None:
     """The machines spend most of their time in repair, so few of the sampled visits take place."""
-    data = machines(hours=ALWAYS, touchpoints__counter__service={"constant": "6 h"})
+    data = machines(hours=ALWAYS, touchpoints__counter__service_time={"constant": "6 h"})
     (batch,) = simulate_test_batches(make_journey(data), 14)
     table = batch.to_table()
     assert table["joined_min"].is_between(0, DAY_MIN, closed="left").all()
@@ -91,9 +91,9 @@ def test_population_combines_with_walk_ins() -> None:
 def test_scale_increases_visit_frequency() -> None:
     data = machines(count=200, back_after="10 h", staff__tellers__count=200, hours=ALWAYS)
     usual = visits(data).height
-    data["arrivals"]["scale"] = 2
+    data["arrivals"]["volume_factor"] = 2
     assert visits(data).height == pytest.approx(2 * usual, rel=0.05)
-    data["arrivals"]["scale"] = 0
+    data["arrivals"]["volume_factor"] = 0
     assert visits(data).height == 0
 
 

@@ -152,7 +152,7 @@ def customer_draws(batch: SimulatedDays) -> list[list[int]]:
 
 
 def test_breakdown_and_customer_draws_are_independent() -> None:
-    data = machines(2, AT_RANDOM, touchpoints__counter__service={"exponential": {"mean": "3 min"}})
+    data = machines(2, AT_RANDOM, touchpoints__counter__service_time={"exponential": {"mean": "3 min"}})
     data = changed(data, {"arrivals.per_hour": 30})
     never = changed(data, {})
     del never["staff"]["machines"]["breakdown"]

@@ -47,7 +47,7 @@ def test_queue_carries_over_midnight(engine: str) -> None:
     data = counter(
         hours=ALWAYS,
         staff__tellers__count={"every day": 1, "mon": 2},
-        touchpoints__counter__service={"constant": "30 min"},
+        touchpoints__counter__service_time={"constant": "30 min"},
     )
     assert starts(with_arrivals(data, -10, -10, -5, 5), engine) == [
         (1430, 1430),
@@ -60,7 +60,7 @@ def test_queue_carries_over_midnight(engine: str) -> None:
 def test_long_run_wait_matches_steady_state() -> None:
     """An M/M/1 queue at load 0.8 has a mean wait of 40 min, or 33 min if every day starts empty."""
     service = {"exponential": {"mean": "10 min"}}
-    data = counter(hours=ALWAYS, arrivals__per_hour=4.8, touchpoints__counter__service=service)
+    data = counter(hours=ALWAYS, arrivals__per_hour=4.8, touchpoints__counter__service_time=service)
     waits = np.concatenate(
         [batch.steps.compute_waits() for batch in simulate_test_batches(make_journey(data), 500)]
     )

@@ -74,7 +74,7 @@ def test_rules_returning_none_change_nothing(at_close: str) -> None:
 
 class TestRouting:
     def test_rule_overrides_the_maps_route(self) -> None:
-        data = with_desk(counter(), touchpoints__form={"stage": "T", "service": {"constant": "1 min"}})
+        data = with_desk(counter(), touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}})
         data["touchpoints"]["desk"]["next"] = [{"to": "form", "probability": 0}, {"to": "leave"}]
         own = rules(goes_to=lambda visit, touchpoint: {"counter": "form", "form": "desk"}.get(touchpoint))
         assert places(by_hand(data, own, (0, "a"))) == [
@@ -90,16 +90,16 @@ class TestRouting:
         data = with_desk(
             counter(),
             touchpoints__counter__next=[{"to": "desk", "when": {"segment": "a"}}, {"to": "leave"}],
-            touchpoints__desk__service={"exponential": {"mean": "3 min"}},
+            touchpoints__desk__service_time={"exponential": {"mean": "3 min"}},
         )
-        everybody = with_desk(counter(), touchpoints__desk__service={"exponential": {"mean": "3 min"}})
+        everybody = with_desk(counter(), touchpoints__desk__service_time={"exponential": {"mean": "3 min"}})
         own = rules(goes_to=lambda visit, touchpoint: "desk" if touchpoint == "counter" else None)
         came = ((0, "a"), (1, "b"), (2, "c"))
         # The steps are the same as if the map had routed them there.
         assert by_hand(data, own, *came).equals(by_hand(everybody, None, *came))
 
     def test_repeated_step_has_new_draws(self) -> None:
-        data = counter(touchpoints__counter__service={"exponential": {"mean": "3 min"}})
+        data = counter(touchpoints__counter__service_time={"exponential": {"mean": "3 min"}})
         own = rules(goes_to=lambda visit, touchpoint: "counter" if len(visit.steps) < 3 else None)
         once = by_hand(data, None, (0, "a"))
         thrice = by_hand(data, own, (0, "a"))
@@ -112,7 +112,7 @@ class TestRouting:
 
     def test_routing_loop_raises(self) -> None:
         own = rules(goes_to=lambda visit, touchpoint: "counter")
-        data = counter(touchpoints__counter__service={"constant": "1 s"})
+        data = counter(touchpoints__counter__service_time={"constant": "1 s"})
         with pytest.raises(RouteError, match="counter -> counter"):
             by_hand(data, own, (0, "a"))
 
@@ -129,7 +129,9 @@ class TestRouting:
         assert calls[0][0] is calls[2][0]
 
     def test_failed_service_follows_the_map(self) -> None:
-        data = with_desk(counter(touchpoints__counter__fails=1, touchpoints__counter__if_failed="desk"))
+        data = with_desk(
+            counter(touchpoints__counter__failure_rate=1, touchpoints__counter__if_failed="desk")
+        )
         questions: list[str] = []
 
         def goes_to(visit: VisitSoFar, touchpoint: str) -> str:
@@ -250,7 +252,7 @@ class TestServiceTime:
 
 class TestVisibleState:
     def test_visit_history(self) -> None:
-        data = with_desk(counter(touchpoints__counter__service=by_segment(a=5, b=4, c=1)))
+        data = with_desk(counter(touchpoints__counter__service_time=by_segment(a=5, b=4, c=1)))
         calls: list[tuple[str, str, VisitSoFar]] = []
 
         def note(kind: str) -> RuleFunction:
@@ -276,9 +278,9 @@ class TestVisibleState:
                 touchpoints__counter__if_reneged="desk",
             ),
             touchpoints__counter__next=[{"to": "leave"}],
-            touchpoints__desk__fails=1,
+            touchpoints__desk__failure_rate=1,
             touchpoints__desk__if_failed="form",
-            touchpoints__form={"stage": "T", "service": {"constant": "1 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}},
         )
         calls: list[VisitSoFar] = []
         own = rules(goes_to=lambda visit, touchpoint: calls.append(visit) if touchpoint == "form" else None)
@@ -394,7 +396,7 @@ def test_rule_is_called_once_when_the_step_buffer_grows() -> None:
         return "counter" if len(visit.steps) < 90 else "leave"
 
     steps = by_hand(
-        counter(touchpoints__counter__service={"constant": "1 s"}), rules(goes_to), (0, "a"), (1, "b")
+        counter(touchpoints__counter__service_time={"constant": "1 s"}), rules(goes_to), (0, "a"), (1, "b")
     )
     assert steps.height == len(moments) == len(set(moments)) == 180
 
@@ -437,10 +439,10 @@ class TestRandomNumbers:
 
     def test_every_option_gives_the_same_numbers(self) -> None:
         data = counter(
-            arrivals__per_hour=30, touchpoints__counter__service={"exponential": {"mean": "3 min"}}
+            arrivals__per_hour=30, touchpoints__counter__service_time={"exponential": {"mean": "3 min"}}
         )
         other = with_desk(
-            changed(data, {"arrivals.scale": 1.4, "staff.tellers.count": 3}),
+            changed(data, {"arrivals.volume_factor": 1.4, "staff.tellers.count": 3}),
             segments__a__patience={"exponential": {"mean": "1 min"}},
         )
         one, two = (self.numbers(option, "x", days=10) for option in (data, other))
@@ -449,7 +451,9 @@ class TestRandomNumbers:
         assert all({*one[key]} == {*two[key]} for key in common)
 
     def test_numbers_are_independent_of_the_maps_streams(self) -> None:
-        data = counter(arrivals__per_hour=60, touchpoints__counter__service={"exponential": {"mean": "3 s"}})
+        data = counter(
+            arrivals__per_hour=60, touchpoints__counter__service_time={"exponential": {"mean": "3 s"}}
+        )
         pairs: list[tuple[float, float]] = []
 
         def goes_to(visit: VisitSoFar, touchpoint: str) -> None:

@@ -25,7 +25,7 @@ def tills(**changes: Any) -> dict[str, Any]:
         queues={name: {"line_group": "tills"} for name in ("first", "second", "third")},
         staff={f"at {name}": {"count": 1, "serves": [name]} for name in ("first", "second", "third")},
         touchpoints__counter__queue="tills",
-        touchpoints__counter__service=by_segment(a=5, b=20, c=1),
+        touchpoints__counter__service_time=by_segment(a=5, b=20, c=1),
     )
     return changed(data, {path.replace("__", "."): value for path, value in changes.items()})
 
@@ -64,7 +64,7 @@ class TestLineGroups:
     def test_idle_server_takes_from_the_longest_other_line(self, engine: str) -> None:
         # Visits 3 and 6 are in line 1, visit 4 in line 2 and visit 5 in line 3, whose till is free at 5.
         service = by_segment(a=5, b=20, c=1)
-        data = tills(touchpoints__counter__service=service, segments__c__patience={"constant": "6 min"})
+        data = tills(touchpoints__counter__service_time=service, segments__c__patience={"constant": "6 min"})
         came = [(0, "b"), (0, "b"), (0, "a"), (1, "c"), (2, "c"), (3, "a"), (4, "c")]
         steps = rows(engine, data, *came)
         # Visit 3 would have moved at 10, but its patience runs out at 7.
@@ -76,7 +76,7 @@ class TestLineGroups:
         assert places(rows(engine, data, 0, 1, (31, "a"))) == [("second", 0), ("third", 1), ("first", 31)]
 
     def test_no_customer_waits_for_a_window_that_opens_later(self, engine: str) -> None:
-        data = tills(touchpoints__counter__service={"constant": "5 min"})
+        data = tills(touchpoints__counter__service_time={"constant": "5 min"})
         data["staff"]["at second"]["count"] = {"09:50": 1}
         data["staff"]["at third"]["count"] = 0
         steps = rows(engine, data, 0, 1, 2)
@@ -85,7 +85,7 @@ class TestLineGroups:
     def test_line_of_a_broken_machine_is_not_joined(self, engine: str) -> None:
         # The second till is down from 09:01.
         breakdown = {"uptime": {"constant": "1 min"}, "repair": {"constant": "3 h"}}
-        data = tills(touchpoints__counter__service={"constant": "5 min"})
+        data = tills(touchpoints__counter__service_time={"constant": "5 min"})
         data["staff"]["at second"] |= {"kind": "machine", "breakdown": breakdown}
         data["staff"]["at third"]["count"] = 0
         steps = rows(engine, data, 0, 2, 3)
@@ -100,7 +100,7 @@ class TestLineGroups:
     def test_waiting_customers_move_when_their_server_leaves(self, engine: str) -> None:
         # The first till closes at 10. Visit 3 moves to the second line and visit 6 to the third.
         data = tills(
-            touchpoints__counter__service={"constant": "20 min"},
+            touchpoints__counter__service_time={"constant": "20 min"},
             segments__c__patience={"constant": "12 min"},
             **{"staff.at first.count": {"09:00": 1, "09:10": 0}},
         )
@@ -114,7 +114,7 @@ class TestLineGroups:
     def test_moved_customer_keeps_the_join_time(self, engine: str) -> None:
         # Till 1, where visit 2 has waited since 1, closes at 10. Visit 3 has waited at till 2 since 2.
         data = tills(
-            touchpoints__counter__service={"constant": "20 min"},
+            touchpoints__counter__service_time={"constant": "20 min"},
             queues__second__capacity=1,
             **{"staff.at first.count": {"09:00": 1, "09:10": 0}, "staff.at third.count": 0},
         )
@@ -138,7 +138,7 @@ class TestLineGroups:
     def test_wrap_up_and_held_servers_do_not_add_to_line_length(self, engine: str) -> None:
         data = tills(
             touchpoints__counter__next=[{"to": "form", "keep_server": True}],
-            touchpoints__form={"stage": "T", "service": {"constant": "30 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "30 min"}},
         )
         # The first cashier is held from 5 to 35, but that line counts as empty.
         steps = [row for row in rows(engine, data, (0, "a"), (0, "b"), (0, "b"), (6, "c")) if row.queue]
@@ -167,7 +167,7 @@ class TestLineGroups:
     def test_touchpoint_can_use_one_line_of_a_group(self, engine: str) -> None:
         data = tills(
             touchpoints__counter__next=[{"to": "again"}],
-            touchpoints__again={"stage": "T", "queue": "third", "service": {"constant": "5 min"}},
+            touchpoints__again={"stage": "T", "queue": "third", "service_time": {"constant": "5 min"}},
         )
         steps = rows(engine, data, (0, "a"), (1, "b"))
         assert [(row.touchpoint, row.queue) for row in steps] == [
@@ -189,7 +189,7 @@ class TestTakesLongestWait:
             queues={"line": {}, "desk_line": {}},
             staff={"tellers": {"count": 1, "serves": ["desk_line", "line"], "takes": takes}},
             touchpoints__counter__next=[{"to": "desk", "when": {"segment": "a"}}, {"to": "leave"}],
-            touchpoints__desk={"stage": "T", "queue": "desk_line", "service": {"constant": "3 min"}},
+            touchpoints__desk={"stage": "T", "queue": "desk_line", "service_time": {"constant": "3 min"}},
         )
         # At 5 the teller takes visit 1 before visit 0 joins the desk. At 10 visits 0 and 2 are waiting.
         steps = rows(engine, data, (0, "a"), (1, "b"), (2, "c"))
@@ -250,7 +250,7 @@ class TestStartingLines:
     def test_initial_customers_use_the_given_touchpoint(self, engine: str) -> None:
         data = counter(
             queues__line__start_with={"touchpoint": "window", "count": 2},
-            touchpoints__window={"stage": "T", "queue": "line", "service": {"constant": "1 min"}},
+            touchpoints__window={"stage": "T", "queue": "line", "service_time": {"constant": "1 min"}},
             touchpoints__counter__next=[{"to": "window"}],
         )
         assert times(rows(engine, data), "window") == [(-2, 1, 2, "served"), (-1, 0, 1, "served")]
@@ -258,7 +258,7 @@ class TestStartingLines:
     def test_initial_customers_start_in_the_given_line(self, engine: str) -> None:
         data = tills(
             queues__second__start_with={"touchpoint": "counter", "count": 3},
-            touchpoints__counter__service={"constant": "5 min"},
+            touchpoints__counter__service_time={"constant": "5 min"},
         )
         steps = rows(engine, data, 1, 1, 1)
         assert [(row.visit, row.queue, row.started) for row in steps] == [
@@ -274,8 +274,8 @@ class TestStartingLines:
         data = tills(
             queues__second__start_with={"touchpoint": "counter", "count": 1},
             touchpoints__counter__next=[{"to": "window"}],
-            touchpoints__window={"stage": "T", "queue": "tills", "service": {"constant": "1 min"}},
-            touchpoints__counter__service={"constant": "5 min"},
+            touchpoints__window={"stage": "T", "queue": "tills", "service_time": {"constant": "1 min"}},
+            touchpoints__counter__service_time={"constant": "5 min"},
         )
         assert [row.queue for row in rows(engine, data)] == ["second", "first"]
 
@@ -301,7 +301,7 @@ class TestStartingLines:
                 "loan": {"share": 0.25, "start": "counter"},
             },
             arrivals__per_hour=0,
-            touchpoints__counter__service={"constant": "1 s"},
+            touchpoints__counter__service_time={"constant": "1 s"},
         )
         journey = make_journey(data)
         days = list_open_days(journey, MONDAY, 200)
@@ -321,7 +321,7 @@ class TestStartingLines:
         """Adding queues, arrivals or more initial customers leaves the existing draws unchanged."""
         data = counter(
             queues__line__start_with={"touchpoint": "counter", "count": 3},
-            touchpoints__counter__service={"exponential": {"mean": "3 min"}},
+            touchpoints__counter__service_time={"exponential": {"mean": "3 min"}},
         )
         more = changed(
             data,
@@ -330,7 +330,11 @@ class TestStartingLines:
                 "queues.line.start_with.count": 5,
                 "queues.second": {"start_with": {"touchpoint": "window", "count": 2}},
                 "touchpoints.counter.next": [{"to": "window", "probability": 0.5}, {"to": "leave"}],
-                "touchpoints.window": {"stage": "T", "queue": "second", "service": {"constant": "1 min"}},
+                "touchpoints.window": {
+                    "stage": "T",
+                    "queue": "second",
+                    "service_time": {"constant": "1 min"},
+                },
                 "staff.tellers.serves": ["line", "second"],
             },
         )

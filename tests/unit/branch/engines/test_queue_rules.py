@@ -164,7 +164,7 @@ class TestTickets:
 class TestWaitingArea:
     def hall(self, **limits: int) -> dict[str, Any]:
         """Return a map in which segment a queues for the counter and segment b for the desk, in one hall."""
-        door = {"stage": "T", "service": {"constant": "0 s"}}
+        door = {"stage": "T", "service_time": {"constant": "0 s"}}
         door["next"] = [{"to": "desk", "when": {"segment": "b"}}, {"to": "counter"}]
         return with_desk(
             counter(needs__cash__start="door", touchpoints__door=door),
@@ -288,7 +288,7 @@ class TestHelpAfterAWait:
     def teams(self, threshold: dict[str, Any], **changes: Any) -> dict[str, Any]:
         return counter(
             staff__helpers={"count": 1, "serves": [{"line": threshold}]},
-            touchpoints__counter__service={"constant": "10 min"},
+            touchpoints__counter__service_time={"constant": "10 min"},
             **changes,
         )
 

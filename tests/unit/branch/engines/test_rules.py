@@ -43,7 +43,7 @@ class TestOrderOfEvents:
     def test_roster_decrease_precedes_service_completion(self, engine: str) -> None:
         data = counter(
             staff__tellers__count={"09:00": 2, "09:05": 1},
-            touchpoints__counter__service=by_segment(a=5, b=6, c=1),
+            touchpoints__counter__service_time=by_segment(a=5, b=6, c=1),
         )
         steps = rows(engine, data, (0, "a"), (0, "b"), (0, "c"))
         assert times(steps) == [(0, 0, 5, "served"), (1, 0, 6, "served"), (2, 6, 7, "served")]
@@ -73,7 +73,7 @@ class TestOrderOfEvents:
 
     def test_simultaneous_completions_are_ordered_by_draw_id(self, engine: str) -> None:
         data = with_desk(
-            counter(touchpoints__counter__service=by_segment(a=4, b=5, c=0)), staff__tellers__count=2
+            counter(touchpoints__counter__service_time=by_segment(a=4, b=5, c=0)), staff__tellers__count=2
         )
         # The later arrival has the lower draw id, and both services end together.
         steps = rows(engine, data, (1, "a"), (0, "b"))
@@ -82,7 +82,7 @@ class TestOrderOfEvents:
     def test_simultaneous_reneging_is_ordered_by_draw_id(self, engine: str) -> None:
         data = with_desk(
             counter(
-                touchpoints__counter__service={"constant": "30 min"},
+                touchpoints__counter__service_time={"constant": "30 min"},
                 touchpoints__counter__if_reneged="desk",
                 segments__a__patience={"constant": "4 min"},
                 segments__b__patience={"constant": "5 min"},
@@ -104,7 +104,7 @@ class TestOrderOfEvents:
     def test_next_service_starts_before_the_served_customer_moves_on(self, engine: str) -> None:
         data = counter(
             touchpoints__counter__next=[{"to": "again"}],
-            touchpoints__again={"stage": "T", "queue": "line", "service": {"constant": "1 min"}},
+            touchpoints__again={"stage": "T", "queue": "line", "service_time": {"constant": "1 min"}},
         )
         steps = rows(engine, data, 0, 1)
         # Both rejoin the line. The teller has already taken the second when the first rejoins.
@@ -112,7 +112,7 @@ class TestOrderOfEvents:
         assert times(steps, "again") == [(0, 10, 11, "served"), (1, 11, 12, "served")]
 
     def test_zero_length_service_ends_immediately(self, engine: str) -> None:
-        data = with_desk(counter(touchpoints__counter__service={"constant": "0 min"}))
+        data = with_desk(counter(touchpoints__counter__service_time={"constant": "0 min"}))
         steps = rows(engine, data, 2, 2)
         assert times(steps) == [(0, 2, 2, "served"), (1, 2, 2, "served")]
         assert times(steps, "desk") == [(0, 2, 5, "served"), (1, 5, 8, "served")]
@@ -132,7 +132,7 @@ class TestDispatch:
             needs__cash__start="lobby",
             touchpoints__lobby={
                 "stage": "T",
-                "service": {"constant": "0 min"},
+                "service_time": {"constant": "0 min"},
                 "next": [{"to": "desk", "when": {"segment": "b"}}, {"to": "counter"}],
             },
             touchpoints__counter__next=[{"to": "leave"}],
@@ -220,7 +220,7 @@ class TestDispatch:
     def test_shortest_service_goes_first(self, engine: str) -> None:
         data = counter(
             queues__line__discipline="shortest_service",
-            touchpoints__counter__service=by_segment(a=5, b=4, c=1),
+            touchpoints__counter__service_time=by_segment(a=5, b=4, c=1),
         )
         steps = rows(engine, data, (0, "a"), (1, "a"), (2, "b"), (3, "c"), (4, "b"))
         assert [row.started for row in steps] == [0, 14, 6, 5, 10]
@@ -244,7 +244,7 @@ class TestRosters:
     def test_surplus_busy_servers_leave_as_they_finish(self, engine: str) -> None:
         data = counter(
             staff__tellers__count={"09:00": 3, "09:01": 1},
-            touchpoints__counter__service=by_segment(a=4, b=6, c=8),
+            touchpoints__counter__service_time=by_segment(a=4, b=6, c=8),
         )
         steps = rows(engine, data, (0, "a"), (0, "b"), (0, "c"), (2, "a"))
         assert [r.started for r in steps] == [0, 0, 0, 8]
@@ -252,7 +252,7 @@ class TestRosters:
     def test_roster_increase_cancels_pending_departures(self, engine: str) -> None:
         data = counter(
             staff__tellers__count={"09:00": 2, "09:01": 1, "09:03": 2},
-            touchpoints__counter__service=by_segment(a=4, b=6, c=1),
+            touchpoints__counter__service_time=by_segment(a=4, b=6, c=1),
         )
         steps = rows(engine, data, (0, "a"), (0, "b"), (2, "c"))
         assert [r.started for r in steps] == [0, 0, 4]
@@ -353,7 +353,7 @@ class TestJoining:
     @pytest.mark.parametrize("service", ["5 min", "0 min"])
     def test_expected_wait_is_infinite_without_staff(self, engine: str, service: str) -> None:
         data = counter(
-            touchpoints__counter__service={"constant": service},
+            touchpoints__counter__service_time={"constant": service},
             staff__tellers__count={"09:10": 1},
             segments__a__acceptable_wait={"constant": "100 min"},
             queues__line__balk={"expected_wait": True},
@@ -388,7 +388,7 @@ class TestJoining:
     def test_patience_resets_at_each_queue(self, engine: str) -> None:
         data = with_desk(
             counter(segments__a__patience={"constant": "6 min"}),
-            touchpoints__desk__service={"constant": "10 min"},
+            touchpoints__desk__service_time={"constant": "10 min"},
         )
         # Visit 1 waits 5 min at the counter and 5 at the desk, so neither wait reaches 6.
         assert [r.outcome for r in rows(engine, data, 0, 0)] == ["served"] * 4
@@ -407,7 +407,7 @@ class TestJoining:
         data = with_desk(
             counter(queues__line__patience={"constant": "20 min"}),
             queues__desk_line__patience="none",
-            touchpoints__desk__service={"constant": "30 min"},
+            touchpoints__desk__service_time={"constant": "30 min"},
         )
         # Visit 1's deadline at the counter was minute 20, when it is waiting at the desk.
         assert times(rows(engine, data, 0, 0), "desk") == [(0, 5, 35, "served"), (1, 35, 65, "served")]
@@ -418,9 +418,9 @@ class TestFailureAndRoutes:
 
     def test_failure_is_routed_and_remembered(self, engine: str) -> None:
         data = with_desk(
-            counter(touchpoints__counter__fails=1, touchpoints__counter__if_failed="desk"),
+            counter(touchpoints__counter__failure_rate=1, touchpoints__counter__if_failed="desk"),
             touchpoints__desk__next=[{"to": "form", "when": {"failed_before": True}}, {"to": "leave"}],
-            touchpoints__form={"stage": "T", "service": {"constant": "1 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}},
             touchpoints__counter__next=[{"to": "leave"}],
         )
         steps = rows(engine, data, 0)
@@ -434,9 +434,9 @@ class TestFailureAndRoutes:
         def places(limit: str) -> list[str]:
             data = with_desk(
                 counter(),
-                touchpoints__desk__service={"constant": "7 min"},
+                touchpoints__desk__service_time={"constant": "7 min"},
                 touchpoints__desk__next=[{"to": "form", "when": {"waited_over": limit}}, {"to": "leave"}],
-                touchpoints__form={"stage": "T", "service": {"constant": "1 min"}},
+                touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}},
             )
             # The second customer waits 5 min at the counter and 2 at the desk.
             return [r.touchpoint for r in rows(engine, data, 0, 0) if r.visit == 1]
@@ -464,19 +464,19 @@ class TestFailureAndRoutes:
             ),
             touchpoints__counter__next=[{"to": "leave"}],
             touchpoints__desk__next=[{"to": "form", "when": {"waited_over": "1 min"}}, {"to": "leave"}],
-            touchpoints__form={"stage": "T", "service": {"constant": "1 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}},
         )
         assert [r.touchpoint for r in rows(engine, data, 0, 0) if r.visit == 1] == ["counter", "desk", "form"]
 
     def test_touchpoint_without_a_queue_starts_immediately(self, engine: str) -> None:
-        data = counter(touchpoints__counter={"stage": "T", "service": {"constant": "5 min"}})
+        data = counter(touchpoints__counter={"stage": "T", "service_time": {"constant": "5 min"}})
         steps = rows(engine, data, 0, 0, 1)
         assert [(r.started, r.ended, r.group) for r in steps] == [(0, 5, None), (0, 5, None), (1, 6, None)]
 
     # test_custom_rules.py covers routing loops in the reference engine.
     @pytest.mark.parametrize(("engine", "steps"), [("compiled", 1000), ("compiled", 1001), ("simpy", 1000)])
     def test_visit_over_1000_steps_raises_with_the_route(self, engine: str, steps: int) -> None:
-        data = counter(touchpoints__counter={"stage": "T", "service": {"constant": "1 s"}})
+        data = counter(touchpoints__counter={"stage": "T", "service_time": {"constant": "1 s"}})
         journey = with_log(make_journey(data), [(OPENS, "a", "cash")])
         plan = compile_map(journey)
         # Build the plan directly, because a map cannot have this many touchpoints.
@@ -501,7 +501,7 @@ def with_greeting(data: dict[str, Any], **changes: Any) -> dict[str, Any]:
         "touchpoints.hello": {
             "stage": "T",
             "queue": "door",
-            "service": {"constant": "2 min"},
+            "service_time": {"constant": "2 min"},
             "kano": "attractive",
             "next": [{"to": "counter"}],
         },
@@ -589,7 +589,7 @@ class TestClosing:
         data = counter(
             hours__at_close="leave",
             touchpoints__counter__next=[{"to": "form"}],
-            touchpoints__form={"stage": "T", "service": {"constant": "1 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "1 min"}},
         )
         assert times(rows(engine, data, 57), "form") == [(0, 62, 63, "served")]
 
@@ -610,12 +610,12 @@ class TestClosing:
                 needs__cash__start="lobby",
                 touchpoints__lobby={
                     "stage": "T",
-                    "service": {"constant": "0 min"},
+                    "service_time": {"constant": "0 min"},
                     "next": [{"to": "counter", "when": {"segment": "a"}}, {"to": "desk"}],
                 },
                 staff__tellers=broken("line"),
             ),
-            touchpoints__desk__service={"constant": "20 min"},
+            touchpoints__desk__service_time={"constant": "20 min"},
         )
         steps = rows(engine, data, (1, "a"), (50, "b"))
         assert times(steps, "desk") == [(1, 50, 70, "served")]

@@ -26,13 +26,13 @@ def with_held_server(**changes: Any) -> dict[str, Any]:
 
 def with_second_window(data: dict[str, Any]) -> dict[str, Any]:
     """Add a touchpoint after the desk that shares the tellers' queue."""
-    window = {"stage": "T", "queue": "line", "service": {"constant": "1 min"}}
+    window = {"stage": "T", "queue": "line", "service_time": {"constant": "1 min"}}
     return changed(
         data,
         {
             "touchpoints.window": window,
             "touchpoints.desk.next": [{"to": "window"}],
-            "touchpoints.desk.if_reneged": "window",
+            "touchpoints.desk.if_abandoned": "window",
             "touchpoints.desk.if_balked": "window",
             "touchpoints.desk.if_rejected": "window",
         },
@@ -94,7 +94,7 @@ class TestWrapUp:
         data = counter(
             staff={"x": {"count": 1, "serves": ["line"]}, "y": {"count": 1, "serves": ["line"]}},
             touchpoints__counter__wrap_up=by_segment(a=2, b=0, c=0),
-            touchpoints__counter__service=by_segment(a=5, b=7, c=1),
+            touchpoints__counter__service_time=by_segment(a=5, b=7, c=1),
         )
         assert rows(engine, data, (0, "a"), (0, "b"), (1, "c"))[2].group == "x"
         # Both end at 7 again, but now the service has the lower draw id.
@@ -120,7 +120,7 @@ class TestWrapUp:
         assert next((r.started, r.group) for r in steps if r.visit == 1) == (10, "clerks")
 
     def test_wrap_up_follows_a_failed_service(self, engine: str) -> None:
-        steps = rows(engine, with_wrap_up(touchpoints__counter__fails=1), 0, 0)
+        steps = rows(engine, with_wrap_up(touchpoints__counter__failure_rate=1), 0, 0)
         assert times(steps) == [(0, 0, 5, "failed"), (1, 7, 12, "failed")]
 
     def test_wrap_up_can_vary_by_segment(self, engine: str) -> None:
@@ -186,7 +186,7 @@ class TestHeldServers:
         assert released(rows(engine, data, (0, "b"))) == [8]
 
     def test_failed_service_does_not_hold_the_server(self, engine: str) -> None:
-        data = with_held_server(touchpoints__counter__fails=1, touchpoints__counter__if_failed="desk")
+        data = with_held_server(touchpoints__counter__failure_rate=1, touchpoints__counter__if_failed="desk")
         steps = rows(engine, data, 0, 0)
         assert times(steps) == [(0, 0, 5, "failed"), (1, 5, 10, "failed")]
         assert released(steps) == [None, None]
@@ -204,8 +204,8 @@ class TestHeldServers:
     def test_server_is_held_for_one_step_only(self, engine: str) -> None:
         data = with_held_server(
             touchpoints__desk__next=[{"to": "form", "keep_server": True}],
-            touchpoints__form={"stage": "T", "service": {"constant": "10 min"}, "next": [{"to": "end"}]},
-            touchpoints__end={"stage": "T", "service": {"constant": "1 min"}},
+            touchpoints__form={"stage": "T", "service_time": {"constant": "10 min"}, "next": [{"to": "end"}]},
+            touchpoints__end={"stage": "T", "service_time": {"constant": "1 min"}},
         )
         steps = rows(engine, data, 0)
         assert [(r.touchpoint, r.started, r.ended, r.released) for r in steps] == [
@@ -302,7 +302,7 @@ def with_countersigning(**changes: Any) -> dict[str, Any]:
     data = with_held_server(
         staff={"tellers": {"count": 2, "serves": ["desk_line", "line"]}},
         touchpoints__desk__lane="back",
-        touchpoints__desk__service={"constant": "1 min"},
+        touchpoints__desk__service_time={"constant": "1 min"},
     )
     return changed(data, {path.replace("__", "."): value for path, value in changes.items()})
 
@@ -329,7 +329,7 @@ class TestCountersigning:
 
     def test_server_is_released_after_countersigning(self, engine: str) -> None:
         # From minute 5, visit 0 needs a 1 min signature and visit 1 a 4 min signature.
-        data = with_countersigning(touchpoints__desk__service=by_segment(a=1, b=4, c=1))
+        data = with_countersigning(touchpoints__desk__service_time=by_segment(a=1, b=4, c=1))
         steps = rows(engine, data, (0, "a"), (0, "b"), (1, "c"), (1, "c"))
         assert times(steps, "desk")[:2] == [(0, 5, 6, "served"), (1, 5, 9, "served")]
         # The first teller signs for visit 1 until 9, though visit 0 has gone at 6.

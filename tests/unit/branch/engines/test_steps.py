@@ -28,10 +28,10 @@ def by_hand() -> pl.DataFrame:
             "counter": {
                 "stage": "T",
                 "queue": "line",
-                "service": {"constant": "5 min"},
-                "if_reneged": "form",
+                "service_time": {"constant": "5 min"},
+                "if_abandoned": "form",
             },
-            "form": {"stage": "T", "service": {"constant": "2 min"}},
+            "form": {"stage": "T", "service_time": {"constant": "2 min"}},
         },
     )
     return simulate_single_batch(
@@ -56,7 +56,7 @@ def test_steps_table_records_every_step() -> None:
 
 def test_schema_is_the_same_for_empty_days() -> None:
     full = simulate_single_batch(make_journey(BUSY), 3).to_table()
-    nothing = simulate_single_batch(make_journey(changed(BUSY, {"arrivals.scale": 0})), 3).to_table()
+    nothing = simulate_single_batch(make_journey(changed(BUSY, {"arrivals.volume_factor": 0})), 3).to_table()
     assert nothing.height == 0
     assert nothing.schema == full.schema == by_hand().schema
     assert visits_from_steps(nothing).schema == visits_from_steps(full).schema

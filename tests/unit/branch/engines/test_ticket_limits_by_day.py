@@ -16,7 +16,7 @@ HALL = {
     "arrivals": {"per_hour": 30},
     "staff": {"clerks": {"count": 3, "serves": ["line"]}},
     "queues": {"line": {}},
-    "touchpoints": {"desk": {"stage": "Pay", "queue": "line", "service": {"constant": "2 min"}}},
+    "touchpoints": {"desk": {"stage": "Pay", "queue": "line", "service_time": {"constant": "2 min"}}},
 }
 QUOTA, LAST = "queues.line.tickets_per_day", "queues.line.last_ticket"
 
@@ -24,7 +24,7 @@ QUOTA, LAST = "queues.line.tickets_per_day", "queues.line.last_ticket"
 def simulate(changes, engine):
     """Return the number served and the last admission (minutes) on a Friday and on the next day."""
     journey = journeysim.Journey(**HALL).patched(changes)
-    scenario = journeysim.what_if(journey, {"Today": {}}, first_day="2027-01-08", days=2, replications=2)
+    scenario = journeysim.what_if(journey, {"Today": {}}, start_date="2027-01-08", days=2, replications=2)
     served = journeysim.run(scenario, engine=engine, jobs=1).steps.filter(outcome="served", replication=0)
     return served.group_by("date").agg(pl.len(), pl.col("joined_min").max()).sort("date").drop("date").rows()
 

@@ -34,7 +34,7 @@ def test_names_are_in_map_order() -> None:
 
 
 def test_rates_include_scale_and_weekday() -> None:
-    data = changed(BUSY, {"arrivals.scale": 1.5, "arrivals.day_of_week": {"mon": 2, "sat": 0.5}})
+    data = changed(BUSY, {"arrivals.volume_factor": 1.5, "arrivals.day_of_week": {"mon": 2, "sat": 0.5}})
     assert build_plan(data).day.rates == (150, 240)
     assert build_plan(data, SATURDAY).day.rates == (37.5, 60)
     assert build_plan(data).day.rate_ticks == (to_ticks(540), to_ticks(630))
@@ -93,10 +93,10 @@ def test_mean_service_is_weighted_by_expected_steps() -> None:
             "counter": {
                 "stage": "T",
                 "queue": "line",
-                "service": {"by_segment": {"a": {"constant": "8 min"}, "b": {"constant": "4 min"}}},
+                "service_time": {"by_segment": {"a": {"constant": "8 min"}, "b": {"constant": "4 min"}}},
                 "next": [{"to": "second", "when": {"segment": "a"}}, {"to": "leave"}],
             },
-            "second": {"stage": "T", "queue": "line", "service": {"constant": "2 min"}},
+            "second": {"stage": "T", "queue": "line", "service_time": {"constant": "2 min"}},
         },
     )
     # 25% take 8 + 2 min in two steps and the rest 4 min in one, giving 5.5 min over 1.25 steps.
@@ -106,7 +106,7 @@ def test_mean_service_is_weighted_by_expected_steps() -> None:
 def test_mean_service_uses_recorded_arrivals() -> None:
     data = one_queue(
         segments={"a": {"share": 0.5}, "b": {"share": 0.5}},
-        touchpoints__counter__service={
+        touchpoints__counter__service_time={
             "by_segment": {"a": {"constant": "8 min"}, "b": {"constant": "4 min"}}
         },
     )
@@ -121,7 +121,7 @@ def test_mean_service_of_an_overflow_queue() -> None:
         queues={"line": {"capacity": 1}, "overflow": {}},
         staff={"x": {"count": 1, "serves": ["line"]}, "y": {"count": 1, "serves": ["overflow"]}},
         touchpoints__counter__if_rejected="second",
-        touchpoints__second={"stage": "T", "queue": "overflow", "service": {"constant": "7 min"}},
+        touchpoints__second={"stage": "T", "queue": "overflow", "service_time": {"constant": "7 min"}},
     )
     assert build_plan(data).queue_plans[1].mean_service == to_ticks(7)
 
@@ -144,7 +144,7 @@ class TestRostersByDate:
         count = {"file": "agents.csv", "day": "date", "time": "from", "count": "agents"}
         hours = {day: {"open": "09:00", "close": "11:00"} for day in ("mon", "tue")}
         service = {"constant": "10 min"}
-        data = one_queue(staff__tellers__count=count, hours=hours, touchpoints__counter__service=service)
+        data = one_queue(staff__tellers__count=count, hours=hours, touchpoints__counter__service_time=service)
         return make_journey(changed(data, {"arrivals.per_hour": 12}), folder)
 
     def test_plan_uses_the_roster_of_the_date(self, tmp_path: Path) -> None:

@@ -19,7 +19,7 @@ CLASSES = {("x", "cash"): 0, ("x", "loan"): 1, ("y", "cash"): 2, ("y", "loan"): 
 
 def build_route(rules: list[dict[str, Any]], **hub: Any) -> Any:
     """Return the route of a hub with the given rules. All other touchpoints end the visit."""
-    place = {"stage": "T", "service": {"constant": "1 min"}}
+    place = {"stage": "T", "service_time": {"constant": "1 min"}}
     # Make every touchpoint reachable.
     front = {**place, "next": [{"to": dict.fromkeys(NAMES, 0.25)}]}
     data = {
@@ -80,7 +80,7 @@ def test_rule_applies_only_if_its_condition_holds() -> None:
 
 
 def test_reneging_customers_are_routed_by_shares() -> None:
-    route = build_route([{"to": "c"}], queue="line", if_reneged={"a": 0.3, "leave": 0.7})
+    route = build_route([{"to": "c"}], queue="line", if_abandoned={"a": 0.3, "leave": 0.7})
     assert shares(route, situation=RENEGED_SITUATION) == pytest.approx({A: 0.3, LEAVE: 0.7})
     assert shares(route) == {C: 1}
     assert shares(build_route([{"to": "c"}]), situation=RENEGED_SITUATION) == {LEAVE: 1}

@@ -12,9 +12,9 @@ from journeysim.errors import InputError
 
 DAYS = 200
 DESK: dict[str, Any] = {
-    "staff.advisers": {"count": 1, "serves": ["desk_line"], "sick": 1},
+    "staff.advisers": {"count": 1, "serves": ["desk_line"], "sickness_rate": 1},
     "queues.desk_line": {},
-    "touchpoints.desk": {"stage": "T", "queue": "desk_line", "service": {"constant": "5 min"}},
+    "touchpoints.desk": {"stage": "T", "queue": "desk_line", "service_time": {"constant": "5 min"}},
     "touchpoints.counter.next": [{"to": "desk"}],
 }
 
@@ -24,7 +24,7 @@ def capacity(data: dict[str, Any], group: int = 0, days: int = DAYS) -> list[Ser
 
 
 def test_sickness_draws_are_common_across_options() -> None:
-    data = one_queue(staff__tellers__count=4, staff__tellers__sick=0.1)
+    data = one_queue(staff__tellers__count=4, staff__tellers__sickness_rate=0.1)
     four, five = (capacity(changed(data, {"staff.tellers.count": count})) for count in (4, 5))
     there = [day.counts[0] for day in four]
     assert sum(there) / DAYS == pytest.approx(4 * 0.9, abs=0.15)
@@ -33,7 +33,7 @@ def test_sickness_draws_are_common_across_options() -> None:
     shift = {"people": 4, "on": "every day"}
     shifts = {"all day": shift, "late": {**shift, "people": 1, "hours": "10:00-11:00"}}
     one, two = (
-        capacity(one_queue(staff__tellers={"serves": ["line"], "sick": 0.1, "shifts": dict(worked)}))
+        capacity(one_queue(staff__tellers={"serves": ["line"], "sickness_rate": 0.1, "shifts": dict(worked)}))
         for worked in (list(shifts.items())[:1], shifts.items())
     )
     assert [day.counts[0] for day in one] == [day.counts[0] for day in two]
@@ -41,7 +41,8 @@ def test_sickness_draws_are_common_across_options() -> None:
 
 def test_sick_staff_are_paid() -> None:
     batches = [
-        simulate_single_batch(make_journey(one_queue(staff__tellers__sick=chance)), 10) for chance in (0, 0.5)
+        simulate_single_batch(make_journey(one_queue(staff__tellers__sickness_rate=chance)), 10)
+        for chance in (0, 0.5)
     ]
     well, ill = (batch.compute_totals(5).staff[0, GroupSum.ROSTERED_TICKS] for batch in batches)
     assert well == ill
@@ -56,4 +57,4 @@ def test_colleague_covers_if_a_whole_group_is_sick() -> None:
 
 def test_machines_cannot_be_sick() -> None:
     with pytest.raises(InputError, match="only staff can be off sick, found machine, hint: use breakdown"):
-        make_journey(one_queue(staff__tellers__kind="machine", staff__tellers__sick=0.05))
+        make_journey(one_queue(staff__tellers__kind="machine", staff__tellers__sickness_rate=0.05))

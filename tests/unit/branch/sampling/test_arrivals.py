@@ -55,7 +55,8 @@ def test_visit_ids_are_distinct_over_days_and_segments() -> None:
 
 
 @pytest.mark.parametrize(
-    "changes", [{"arrivals.per_hour": 0}, {"arrivals.scale": 0}, {"arrivals.per_hour": {"11:59": 0.0}}]
+    "changes",
+    [{"arrivals.per_hour": 0}, {"arrivals.volume_factor": 0}, {"arrivals.per_hour": {"11:59": 0.0}}],
 )
 def test_no_demand_gives_no_arrivals(changes: dict[str, object]) -> None:
     batch = simulate_single_batch(make_journey(changed(BUSY, changes)), 5)

@@ -22,7 +22,7 @@ def drawn(data: dict[str, Any], days: int = 5) -> tuple[SimulatedDays, Draws]:
 
 
 def one_service(service: dict[str, Any], days: int = 100) -> tuple[SimulatedDays, np.ndarray]:
-    batch, draws = drawn(one_queue(touchpoints__counter__service=service), days)
+    batch, draws = drawn(one_queue(touchpoints__counter__service_time=service), days)
     return batch, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
 
 
@@ -63,7 +63,7 @@ def test_service_and_patience_depend_on_customer_class() -> None:
             "a": {"share": 0.5, "patience": {"constant": "1 min"}, "acceptable_wait": {"constant": "2 min"}},
             "b": {"share": 0.5},
         },
-        touchpoints__counter__service={
+        touchpoints__counter__service_time={
             "by_segment": {"a": {"constant": "3 min"}, "b": {"constant": "4 min"}}
         },
     )
@@ -104,7 +104,7 @@ def test_mixture_components_follow_their_shares() -> None:
 
 def test_durations_are_whole_ticks_and_not_negative() -> None:
     _, draws = drawn(
-        changed(BUSY, {"touchpoints.form.service": {"normal": {"mean": "1 min", "sd": "3 min"}}})
+        changed(BUSY, {"touchpoints.form.service_time": {"normal": {"mean": "1 min", "sd": "3 min"}}})
     )
     for touchpoint in range(5):
         step = draws.get_step_draws(touchpoint, 0)
@@ -130,7 +130,7 @@ def test_service_time_ranks_are_the_same_in_every_family() -> None:
 
 @pytest.mark.parametrize("fails", [0.0, 0.3, 1.0])
 def test_failure_rate_matches_the_map(fails: float) -> None:
-    _, draws = drawn(one_queue(touchpoints__counter__fails=fails), 100)
+    _, draws = drawn(one_queue(touchpoints__counter__failure_rate=fails), 100)
     failed = draws.get_step_draws(0, 0).fails
     assert failed.mean() == pytest.approx(fails, abs=4 * (fails * (1 - fails) / failed.size) ** 0.5)
 
@@ -150,7 +150,7 @@ def test_step_draws_are_independent() -> None:
     data = changed(
         BUSY,
         {
-            "touchpoints.counter.fails": 0.5,
+            "touchpoints.counter.failure_rate": 0.5,
             "touchpoints.counter.next": [{"to": {"form": 0.5, "leave": 0.5}}],
             "needs.advice.start": "advice",
             "queues.counter_line.patience": {"exponential": {"mean": "5 min"}},
@@ -202,7 +202,7 @@ def test_route_change_preserves_draws_at_the_target() -> None:
 @pytest.mark.filterwarnings("error")
 def test_heaviest_allowed_tails_do_not_overflow(heavy: dict[str, Any]) -> None:
     data = one_queue(
-        touchpoints__counter__service=heavy,
+        touchpoints__counter__service_time=heavy,
         queues__line__patience=heavy,
         touchpoints__counter__next=[{"to": "counter", "probability": 0.5}, {"to": "leave"}],
     )

@@ -15,7 +15,9 @@ from journeysim.units import TICKS_PER_MINUTE, FloatArray
 
 def drawn(service: dict[str, Any]) -> tuple[FloatArray, FloatArray]:
     """Return the uniform draws of about 8,000 customers and their service times in minutes."""
-    draws = simulate_single_batch(make_journey(one_queue(touchpoints__counter__service=service)), 100).draws
+    draws = simulate_single_batch(
+        make_journey(one_queue(touchpoints__counter__service_time=service)), 100
+    ).draws
     numbers = draws.streams.uniforms("service\0counter\0" + "0", draws.arrivals.draw_id)
     return numbers, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
 

@@ -44,8 +44,8 @@ def test_congestion_recovers_the_ratio_despite_impatient_customers(ratio):
 def test_the_fit_holds_the_interval_its_source_and_todays_tenures(bank, fit):
     ratio = fit.wait_ratio
     assert ratio.low < 1.1 < ratio.high
-    assert fit.parameters["leaving.hazard_ratio_per_minute"] == f"{ratio.low:.3f} to {ratio.high:.3f}"
-    assert fit.parameters["leaving.hazard_ratio_source"] == "tickets"
+    assert fit.parameters["churn.hazard_ratio_per_minute"] == f"{ratio.low:.3f} to {ratio.high:.3f}"
+    assert fit.parameters["churn.hazard_ratio_source"] == "tickets"
     months = (
         date(2025, 6, 28) - bank.customers.filter(pl.col("left").is_null())["joined"]
     ).dt.total_days() / 30.44

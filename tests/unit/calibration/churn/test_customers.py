@@ -36,18 +36,18 @@ def written(folder: Path, text: str, name: str = "customers.csv") -> Path:
 @pytest.mark.slow
 def test_baseline_reproduces_the_observed_churn(tmp_path: Path) -> None:
     fit = fit_customers([written(tmp_path, MONTHS)])
-    values = {one.path: one.value for one in fit.found}
+    values = {one.key: one.value for one in fit.found}
     lost = 1 - (1 - 900 / 29_700) ** 12
-    assert values == {"leaving.per_year": pytest.approx(lost, abs=1e-4), "survey.satisfied": 0.7}
+    assert values == {"churn.annual_rate": pytest.approx(lost, abs=1e-4), "survey.satisfied": 0.7}
     loaded = write_behaviour(fit, tmp_path / "behaviour.yaml")
     assert (
         "n = 29700 customer-months; 95% confidence interval"
-        in find_parameter_sources(loaded)["leaving.per_year"]
+        in find_parameter_sources(loaded)["churn.annual_rate"]
     )
     path = tmp_path / "behaviour.yaml"
     path.write_text(path.read_text() + "  promoter_score: 0.2\n")
     scenario = "scenario: S\njourney: map.yaml\nseed: 3\nreplications: 8\nbehaviour: behaviour.yaml\n"
-    scenario += "market: {customers: 1500, months: 4, burn_in_months: 4}\n"
+    scenario += "market: {customers: 1500, months: 4, warm_up_months: 4}\n"
     done = run(load_scenario(write_market(tmp_path, scenario, MAP)), jobs=1)
     metrics = done.options[0].metrics
     assert metrics["churn_per_year"].mean == pytest.approx(lost, rel=0.12)
@@ -98,7 +98,7 @@ def test_monthly_churn_rate_is_accepted(tmp_path: Path, table: str) -> None:
     file = tmp_path / "churn.csv"
     file.write_text(table, encoding="utf-8")
     (found,) = fit_customers([file]).found
-    assert found.path == "leaving.per_year"
+    assert found.key == "churn.annual_rate"
     assert found.value == pytest.approx(1 - 0.99**12, abs=0.001)
 
 
@@ -121,11 +121,11 @@ def test_cohorts_give_the_newcomer_churn_factor(tmp_path: Path) -> None:
     left = 1000 * np.exp(-np.array([0, 0.4, 0.5, 0.6, 0.7]))
     rows = "\n".join(f"{year},{count:.4f}" for year, count in enumerate(left))
     fit = fit_customers([written(tmp_path, f"year,2020\n{rows}\n"), written(tmp_path, MONTHS, "months.csv")])
-    found = {one.path: one for one in fit.found}
+    found = {one.key: one for one in fit.found}
     # The factor applies to voluntary churn, which leaves out the hazard of death and moving.
-    assert found["leaving.newcomer"].value == pytest.approx((0.4 - 0.0065) / (0.1 - 0.0065), abs=0.01)
-    assert "cohorts 2020, 48 months; 95% confidence interval" in found["leaving.newcomer"].source
-    assert found["leaving.per_year"].source.startswith("months.csv")
+    assert found["churn.newcomer"].value == pytest.approx((0.4 - 0.0065) / (0.1 - 0.0065), abs=0.01)
+    assert "cohorts 2020, 48 months; 95% confidence interval" in found["churn.newcomer"].source
+    assert found["churn.annual_rate"].source.startswith("months.csv")
 
 
 def test_existing_behaviour_file_keeps_its_other_parameters(tmp_path: Path) -> None:
@@ -136,7 +136,7 @@ def test_existing_behaviour_file_keeps_its_other_parameters(tmp_path: Path) -> N
     path.write_text(counted.partition("\nsurvey:")[0] + "  pull: 0.7   # our own\ntelling: {told_bad: 4}\n")
     assert load_behaviour("behaviour.yaml", tmp_path).behaviour.survey.satisfied == "unknown"
     again = write_behaviour(fit, path)
-    assert (again.behaviour.telling.told_bad, again.behaviour.leaving.pull) == (4, 0.7)
+    assert (again.behaviour.word_of_mouth.told_bad, again.behaviour.churn.pull) == (4, 0.7)
     assert "# our own" in path.read_text()
     assert again.behaviour.survey.satisfied == 0.7
     assert "parameters are still assumptions" in customers_text(fit, again, path)
@@ -198,8 +198,8 @@ def test_invalid_tables_are_rejected(tmp_path: Path, text: str, said: str) -> No
 )
 def test_blank_cohort_cell_is_a_year_not_yet_observed(tmp_path: Path, table: str) -> None:
     """Each cohort loses 10% a year, with cohorts in either rows or columns."""
-    found = {one.path: one.value for one in fit_customers([written(tmp_path, table)]).found}
-    expected = {"leaving.per_year": 0.1, "leaving.newcomer": 1, "leaving.spread": 0}
+    found = {one.key: one.value for one in fit_customers([written(tmp_path, table)]).found}
+    expected = {"churn.annual_rate": 0.1, "churn.newcomer": 1, "churn.heterogeneity": 0}
     assert found == pytest.approx(expected, abs=1e-3)
 
 

@@ -272,7 +272,7 @@ def save(rows, path):
 def test_layout_gives_the_true_churn(tmp_path, layout, suffix):
     fit = fit_churn(save(LAYOUTS[layout], tmp_path / f"table{suffix}"))
     assert fit.recorded_churn == pytest.approx(CHURN, abs=0.004)
-    assert fit.parameters["leaving.per_year"] == pytest.approx(CHURN, abs=0.01)
+    assert fit.parameters["churn.annual_rate"] == pytest.approx(CHURN, abs=0.01)
     assert fit.warnings == ()
 
 

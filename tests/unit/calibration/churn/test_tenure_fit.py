@@ -34,8 +34,8 @@ def customers(count, seed=1):
 
 def test_exact_cohort_recovers_its_parameters():
     fit = fit_customers(cohort())
-    assert fit.parameters["leaving.newcomer"] == pytest.approx(1.5, abs=0.002)
-    assert fit.parameters["leaving.spread"] == pytest.approx(1.2, abs=0.002)
+    assert fit.parameters["churn.newcomer"] == pytest.approx(1.5, abs=0.002)
+    assert fit.parameters["churn.heterogeneity"] == pytest.approx(1.2, abs=0.002)
     assert not fit.is_poor
     assert "95% confidence interval" in str(fit)
 
@@ -54,8 +54,8 @@ def test_every_form_of_input_gives_the_same_fit_and_is_a_behaviour(tmp_path):
     assert all(fit.parameters == fits[0].parameters for fit in fits)
     direct = town(settings={"behaviour": fits[0]}).options[0].behaviour
     written = write_behaviour(fits[0], tmp_path / "behaviour.yaml").behaviour
-    assert (direct.leaving, direct.known) == (written.leaving, written.known)
-    assert "leaving.per_year" in direct.known
+    assert (direct.churn, direct.known) == (written.churn, written.known)
+    assert "churn.annual_rate" in direct.known
 
 
 @pytest.mark.parametrize(
@@ -103,10 +103,10 @@ def test_sampling_noise_is_not_a_poor_fit():
     assert not fit_customers(customers(200)).is_poor
 
 
-@pytest.mark.parametrize(("years", "estimated"), [(1, ["per_year"]), (2, ["per_year", "newcomer"])])
+@pytest.mark.parametrize(("years", "estimated"), [(1, ["annual_rate"]), (2, ["annual_rate", "newcomer"])])
 def test_short_tables_estimate_fewer_parameters(years, estimated):
     fit = fit_customers(cohort(years=years))
-    assert list(fit.parameters) == [f"leaving.{name}" for name in estimated]
+    assert [each.key for each in fit.found] == [f"churn.{name}" for name in estimated]
     assert "The spread was not estimated" in str(fit)
 
 

@@ -35,7 +35,7 @@ def made(log, tmp_path_factory):
 @pytest.mark.slow
 def test_confidence_intervals_cover_the_true_parameters(made):
     fit = made.fit
-    service = fit.places["counter"].service[""][""].fitted
+    service = fit.places["counter"].service_time[""][""].fitted
     assert service.family == "lognormal"
     assert service.mean_s.holds(360)
     assert service.shape.holds(0.47**0.5)
@@ -173,10 +173,10 @@ def test_staff_are_not_paid_during_a_midday_closure(tmp_path):
 
 def test_very_short_services_are_fitted_separately_only_if_present():
     quiet = tickets(10, 60, ((9, 9),))
-    assert fit_branch(quiet).places["counter"].service[""][""].short is None
+    assert fit_branch(quiet).places["counter"].service_time[""][""].short is None
     at_once = pl.int_range(pl.len()) % 20 == 0
     some = quiet.with_columns(service_s=pl.when(at_once).then(4.0).otherwise("service_s"))
-    found = fit_branch(some).places["counter"].service[""][""]
+    found = fit_branch(some).places["counter"].service_time[""][""]
     assert found.short.holds(0.05)
     assert found.short_s == 4
     assert found.fitted.mean_s.holds(360)

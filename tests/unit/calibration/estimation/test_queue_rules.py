@@ -56,14 +56,14 @@ def test_no_rule_is_found_in_a_branch_without_rules(name, seeds, tmp_path):
 def test_calling_ratio_is_recovered_in_the_order_of_its_turns(shares, calls, tmp_path):
     rules = detect(read_tickets(RuledBranch(shares=shares, calls=calls), tmp_path))
     assert rules.keys == {("calls", "line")}
-    assert [*rules.calls["line"].calls.items()] == [*calls.items()]
+    assert [*rules.call_ratio["line"].calls.items()] == [*calls.items()]
 
 
 def test_calling_ratio_by_need_replaces_priorities_and_head_starts(tmp_path):
     tickets = read_tickets(RuledBranch(shares=TWO_SEGMENTS, calls={"vip": 1, "regular": 1}), tmp_path)
     for log in (tickets, tickets.with_columns(need="segment", segment=pl.lit(None, pl.String))):
         fit = fit_branch(log)
-        assert fit.queue_rules.calls["line"].calls == {"vip": 1, "regular": 1}
+        assert fit.queue_rules.call_ratio["line"].calls == {"vip": 1, "regular": 1}
         assert (fit.head_start_s, fit.priorities.lines) == ({}, frozenset())
 
 
@@ -103,14 +103,14 @@ def test_speed_up_is_recovered_with_the_unhurried_service_time(speed_up, tmp_pat
     assert fit.queue_rules.keys == {("speeds_up", "line")}
     found = fit.queue_rules.speed_ups["line"]
     assert (found.from_length, found.time_factor.value) == pytest.approx(speed_up, abs=0.05)
-    assert fit.places["counter"].service[""][""].fitted.mean_s.value == pytest.approx(300, rel=0.04)
+    assert fit.places["counter"].service_time[""][""].fitted.mean_s.value == pytest.approx(300, rel=0.04)
 
 
 def test_all_three_rules_are_found_together(tmp_path):
     calls = {"vip": 1, "regular": 2}
     branch = replace(NO_SHOWS, per_hour=32, shares=TWO_SEGMENTS, calls=calls, speed_up=(3, 0.6))
     rules = detect(read_tickets(branch, tmp_path))
-    assert rules.calls["line"].calls == calls
+    assert rules.call_ratio["line"].calls == calls
     assert rules.no_show_s["line"].value == pytest.approx(120, abs=1)
     assert rules.speed_ups["line"].from_length == 3
     assert rules.speed_ups["line"].time_factor.value == pytest.approx(0.6, abs=0.08)

@@ -45,7 +45,7 @@ def test_slower_servers_get_their_own_group_only_on_request(log, tmp_path):
     fit = fit_branch(read, by_speed=True)
     assert fit.servers.slower == {"C"}
     assert fit.time_factor == {"slower people": pytest.approx(SLOWER, rel=0.08)}
-    (service,) = fit.places["counter"].service[""].values()
+    (service,) = fit.places["counter"].service_time[""].values()
     assert service.fitted.mean_s.value == pytest.approx(300, rel=0.04)
     path = write_map(tmp_path / "map.yaml", fit, ["log"], recorded=(fit.steps, fit.presence))
     staff = load_journey(path).staff

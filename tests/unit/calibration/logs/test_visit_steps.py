@@ -25,15 +25,15 @@ touchpoints:
   welcome:
     stage: Arrive
     queue: door
-    service: {exponential: {mean: 30 s}}
+    service_time: {exponential: {mean: 30 s}}
     next:
       - {to: counter, when: {segment: vip}}
       - {to: {counter: 0.4, leave: 0.6}}
   counter:
     stage: Serve
     queue: line
-    service: {gamma: {mean: 5 min, cv: 0.7}}
-    fails: 0.2
+    service_time: {gamma: {mean: 5 min, cv: 0.7}}
+    failure_rate: 0.2
     if_failed: counter
     next:
       - {to: counter, probability: 0.25, after: 2 days}
@@ -55,7 +55,7 @@ def test_exported_steps_reproduce_the_map(tmp_path):
     made = maps_from_log([export_steps(MAP, 40, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     fit = made.fit
     counter = fit.places["counter"].route
-    assert counter.fails.holds(0.2)
+    assert counter.failure_rate.holds(0.2)
     assert counter.otherwise == {"if_failed": "counter"}
     (again,) = counter.ways[0].returns
     assert again.share.holds(0.25)
@@ -113,7 +113,7 @@ def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
     text = text.replace(
         "{to: counter, probability: 0.25, after: 2 days}", "{to: sign, probability: 0.5, keep_server: true}"
     )
-    text += "  sign: {stage: Serve, lane: back, service: {constant: 2 min}}\n"
+    text += "  sign: {stage: Serve, lane: back, service_time: {constant: 2 min}}\n"
     made = maps_from_log([export_steps(text, 10, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert made.fit.turned["line"].share.holds(0.4)
     back = load_journey(made.usual_day)

@@ -26,7 +26,7 @@ staff:
 
 touchpoints:
   Cash:
-    service:
+    service_time:
       lognormal: {mean: 3.5 min, sigma: 0.59}    # 1,457 services
     next:
       - {to: Advice}    # 12 customers
@@ -43,7 +43,7 @@ RECORDED = (
 def test_unedited_map_is_replaced_by_the_new_fit():
     again = merge_map(WRITTEN, WRITTEN, RECORDED)
     assert (again.text, again.kept) == (RECORDED, [])
-    assert again.renewed == ["staff.Cash.count", "touchpoints.Cash.service.lognormal"]
+    assert again.renewed == ["staff.Cash.count", "touchpoints.Cash.service_time.lognormal"]
 
 
 @pytest.mark.parametrize(
@@ -68,12 +68,16 @@ def test_manual_edits_are_preserved_in_place(old, new, kept):
 
 
 def test_trust_level_is_updated_even_if_edited():
-    trust = "assumed: []                       # measured\ntrust: {}    # {}\n"
+    trust = "assumed: []                       # measured\nvalidation_status: {}    # {}\n"
     written, recorded = (
         text.replace("assumed: []                       # measured\n", trust.format(level, why))
         for text, level, why in ((WRITTEN, "today", "far off"), (RECORDED, "what-ifs", "close"))
     )
-    for typed in (written, written.replace("trust: today", "trust: no-queue"), WRITTEN):
+    for typed in (
+        written,
+        written.replace("validation_status: today", "validation_status: no-queue"),
+        WRITTEN,
+    ):
         assert merge_map(written, typed, recorded).text == recorded
     # Maps from earlier versions have no trust level.
     assert merge_map(WRITTEN, WRITTEN, recorded).text == recorded
@@ -118,7 +122,7 @@ queues:
 touchpoints:
   Cash:
     queue: Cash line
-    service:
+    service_time:
       by_need:
         Wires:
           constant: 5.1 min    # 300 services
@@ -126,7 +130,7 @@ touchpoints:
           constant: 3.1 min    # 500 services
   Advice:
     queue: Advice line
-    service:
+    service_time:
       constant: 20.1 min    # 200 services
 """
 LATER = (
@@ -157,7 +161,7 @@ def test_user_renames_apply_to_the_refitted_map():
     assert data["needs"]["Transfers"] == {"share": 0.4, "start": "desk"}
     assert data["staff"]["tellers"] == {"count": 3, "serves": ["the line"]}
     assert data["touchpoints"]["desk"]["queue"] == "the line"
-    assert data["touchpoints"]["desk"]["service"]["by_need"]["Transfers"] == {"constant": "5.2 min"}
+    assert data["touchpoints"]["desk"]["service_time"]["by_need"]["Transfers"] == {"constant": "5.2 min"}
     assert [len(data[section]) for section in ("needs", "staff", "queues", "touchpoints")] == [3, 2, 2, 2]
     # At the next refit, the records still use the original names.
     assert merge_map(again.written, again.text, LATER).text == again.text
@@ -178,7 +182,7 @@ def test_other_entry_keeps_referring_to_the_same_need():
         "other:\n          constant: 3.2", "other:    # Wires\n          constant: 5.2"
     )
     first = merge_map(was, was, now)
-    by_need = parse_map(first.text)["touchpoints"]["Cash"]["service"]["by_need"]
+    by_need = parse_map(first.text)["touchpoints"]["Cash"]["service_time"]["by_need"]
     assert by_need == {"Wires": {"constant": "5.2 min"}, "other": {"constant": "3.2 min"}}
     second = merge_map(first.written, first.text, now.replace("5.2 min", "5.4 min"))
     assert second.kept == []  # there are no manual edits
@@ -259,7 +263,8 @@ def test_all_replaced_values_are_listed_without_a_previous_fit():
     assert again.kept == ["staff.Cash.cost_per_hour"]
     assert again.renewed == [
         "needs.Cash.share", "needs.Wires.share", "staff.Cash.count",
-        "touchpoints.Cash.service.by_need.Wires.constant", "touchpoints.Cash.service.by_need.other.constant",
+        "touchpoints.Cash.service_time.by_need.Wires.constant",
+        "touchpoints.Cash.service_time.by_need.other.constant",
     ]  # fmt: skip
 
 
@@ -268,7 +273,7 @@ def test_manually_added_machine_is_preserved():
         BRANCH.replace("needs:\n", "needs:\n  coins: {share: 0.1, start: machine}\n").replace("0.5 ", "0.4 ")
         .replace("queues:\n", "queues:\n  coins line: {}\n")
         .replace("staff:\n", "staff:\n  machine: {kind: machine, count: 1, serves: coins line}\n")
-        .replace("touchpoints:\n", "touchpoints:\n  machine: {queue: coins line, service: {constant: 9 s}}\n")
+        .replace("touchpoints:\n", "touchpoints:\n  machine: {queue: coins line, service_time: 9 s}\n")
     )  # fmt: skip
     for written in (BRANCH, None):
         before, data = parse_map(machine), parse_map(merge_map(written, machine, LATER).text)

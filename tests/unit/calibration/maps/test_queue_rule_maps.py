@@ -27,14 +27,14 @@ queues:
 """
 RULES = """\
   calls:
-    calls: {vip: 1, regular: 3}    # 600 decisions
+    call_ratio: {vip: 1, regular: 3}    # 600 decisions
     no_show_time: 2 min    # 400 tickets
 """
 RULED = PLAIN.replace("  calls: {}\n", RULES)
 
 
 def merge_queue(base, edited, fitted):
-    return yaml.safe_load(merge_map(base, edited, fitted).text)["queues"]["calls"]
+    return yaml.safe_load(merge_map(base, edited, fitted).text)["queues"]["call_ratio"]
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def merge_queue(base, edited, fitted):
 )
 def test_new_rules_are_added_to_a_queue_that_the_user_edited(edit):
     assert merge_queue(PLAIN, PLAIN.replace("{}", edit), RULED) == {
-        "calls": {"vip": 1, "regular": 3},
+        "call_ratio": {"vip": 1, "regular": 3},
         "no_show_time": "2 min",
         "capacity": 9,
         "balk": {"at_length": 5},
@@ -63,13 +63,18 @@ def test_edited_and_deleted_rules_stay_as_the_user_left_them():
     edited = RULED.replace("regular: 3}", "regular: 2}").replace(
         "    no_show_time: 2 min    # 400 tickets\n", ""
     )
-    assert merge_queue(RULED, edited, RULED.replace("2 min", "90 s")) == {"calls": {"vip": 1, "regular": 2}}
+    assert merge_queue(RULED, edited, RULED.replace("2 min", "90 s")) == {
+        "call_ratio": {"vip": 1, "regular": 2}
+    }
 
 
 def test_calling_ratio_follows_renamed_and_added_segments():
-    assert merge_queue(PLAIN, PLAIN.replace("vip:", "gold:"), RULED)["calls"] == {"gold": 1, "regular": 3}
+    assert merge_queue(PLAIN, PLAIN.replace("vip:", "gold:"), RULED)["call_ratio"] == {
+        "gold": 1,
+        "regular": 3,
+    }
     added = PLAIN.replace("queues:", "  firm:\n    share: 0.1\nqueues:")
-    assert merge_queue(PLAIN, added, RULED)["calls"] == {"vip": 1, "regular": 3, "other": 1}
+    assert merge_queue(PLAIN, added, RULED)["call_ratio"] == {"vip": 1, "regular": 3, "other": 1}
 
 
 STAFFED = """\
@@ -81,7 +86,7 @@ queues:
 touchpoints:
   counter:
     queue: calls
-    service: {constant: 5 min}
+    service_time: {constant: 5 min}
 """
 
 
@@ -90,7 +95,9 @@ def test_refit_that_adds_a_speed_up_warns_once_about_an_edited_service_time():
     hurried, edited = hurried.replace("5 min", "6 min"), STAFFED.replace("5 min", "4 min")
     merge = merge_map(STAFFED, edited, hurried)
     assert "4 min" in merge.text
-    assert "touchpoints.counter.service: the map now has speeds_up" in [*describe_edit_conflicts(merge)][-1]
+    assert (
+        "touchpoints.counter.service_time: the map now has speeds_up" in [*describe_edit_conflicts(merge)][-1]
+    )
     assert merge_map(STAFFED, STAFFED, hurried).hurried == []
     assert merge_map(hurried, merge.text, hurried).hurried == []
 

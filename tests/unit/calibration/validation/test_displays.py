@@ -54,7 +54,7 @@ def test_arrivals_service_times_and_staffing_are_recovered(log, shown, tmp_path)
     assert found.height == pytest.approx(before_five.height, abs=10)
     assert found["date"].n_unique() == 10
     # Service times are inferred from the busy time of the counters.
-    assert made.fit.places["any"].service[""][""].fitted.mean_s.value == pytest.approx(360, rel=0.08)
+    assert made.fit.places["any"].service_time[""][""].fitted.mean_s.value == pytest.approx(360, rel=0.08)
     assert made.fit.presence.typical()[0].tolist()[:14] == [2] * 6 + [4] * 4 + [3] * 4
 
 
@@ -83,7 +83,7 @@ arrivals: {per_hour: 10}
 staff: {people: {count: 1, serves: [line]}}
 queues: {line: {}}
 touchpoints:
-  counter: {stage: Serve, queue: line, service: {lognormal: {mean: 6 min, sigma: 0.6856}}}
+  counter: {stage: Serve, queue: line, service_time: {lognormal: {mean: 6 min, sigma: 0.6856}}}
 """
     )
     test = predict_days(tmp_path / "known.yaml", [shown], first=date(2027, 3, 1))

@@ -23,7 +23,7 @@ needs: {cash: {share: 1, start: counter}}
 arrivals: {per_hour: 50}
 staff: {tellers: {count: 4, serves: [line]}}
 queues: {line: {}}
-touchpoints: {counter: {stage: Serve, queue: line, service: {exponential: {mean: 4.5 min}}}}
+touchpoints: {counter: {stage: Serve, queue: line, service_time: {exponential: {mean: 4.5 min}}}}
 """
 
 

@@ -83,17 +83,17 @@ def test_customers_who_abandoned_get_random_service_times(log, days):
 
 
 def test_option_transforms_each_recorded_service_time(days):
-    (mixture,) = days.document.data["touchpoints"]["counter"]["service"].values()
+    (mixture,) = days.document.data["touchpoints"]["counter"]["service_time"].values()
     ((family, numbers),) = mixture[0]["of"].items()
-    usual = {"touchpoints.counter.service": {family: numbers}}
+    usual = {"touchpoints.counter.service_time": {family: numbers}}
     before = days.patched(usual)
-    mean_min = before.touchpoints["counter"].service.mean_min("customer", "any")
+    mean_min = before.touchpoints["counter"].service_time.mean_min("customer", "any")
     shorter: dict[str, Any] = {family: numbers | {"mean": f"{0.9 * mean_min} min"}}
-    one, other = paired_service_times(before, days.patched({"touchpoints.counter.service": shorter}))
+    one, other = paired_service_times(before, days.patched({"touchpoints.counter.service_time": shorter}))
     np.testing.assert_allclose(other, 0.9 * one, rtol=1e-3)
     # A different distribution family also applies.
     _one, constant = paired_service_times(
-        days, days.patched({"touchpoints.counter.service": {"constant": "4 min"}})
+        days, days.patched({"touchpoints.counter.service_time": {"constant": "4 min"}})
     )
     np.testing.assert_allclose(constant, 4)
     one, slower = paired_service_times(days, days.patched({"staff.people.time_factor": 1.5}))

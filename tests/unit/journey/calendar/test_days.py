@@ -30,7 +30,7 @@ def branch(tellers: Data | None = None, **sections: Any) -> Data:
         "arrivals": {"per_hour": 6},
         "staff": {"tellers": {"serves": ["line"], **(tellers or {"count": 2})}},
         "queues": {"line": {}},
-        "touchpoints": {"counter": {"stage": "Pay", "queue": "line", "service": {"constant": "3 min"}}},
+        "touchpoints": {"counter": {"stage": "Pay", "queue": "line", "service_time": {"constant": "3 min"}}},
         **sections,
     }
 
@@ -127,7 +127,7 @@ def test_last_matching_entry_wins() -> None:
 def test_matching_day_factors_multiply() -> None:
     factors = {"mon": 1.5, "pay day": 2, "sat": 0}
     per_hour = {"mon-fri": {"09:00": 10, "12:00": 20}, "sat": 4}
-    journey = read(arrivals={"per_hour": per_hour, "scale": 2, "day_factor": factors})
+    journey = read(arrivals={"per_hour": per_hour, "volume_factor": 2, "day_factor": factors})
     assert journey.per_hour_on(MONDAY) == ((540, 30), (720, 60))
     assert journey.per_hour_on(date(2027, 1, 25)) == ((540, 60), (720, 120))
     assert journey.per_hour_on(date(2027, 1, 8)) == ((540, 40), (720, 80))
@@ -443,7 +443,7 @@ def test_appointment_slots_follow_servers_on_duty() -> None:
 
 def test_appointment_slots_exclude_greeters() -> None:
     data = branch({"count": 3}, arrivals={"appointments": {"every": "1 h"}}, hours={"mon-fri": "09:00-10:00"})
-    greeting = {"stage": "Pay", "kano": "attractive", "queue": "door", "service": {"constant": "9 s"}}
+    greeting = {"stage": "Pay", "kano": "attractive", "queue": "door", "service_time": {"constant": "9 s"}}
     data["touchpoints"]["welcome"] = greeting | {"next": [{"to": "counter"}]}
     data["needs"]["cash"]["start"] = "welcome"
     data["queues"]["door"] = {}

@@ -23,7 +23,7 @@ def point(queue: str | None = "line", *rules: Data, minutes: float = 10, **also:
     """Return a touchpoint with a constant service time and the given ``next`` rules."""
     touchpoint: Data = {
         "stage": "Any",
-        "service": {"constant": f"{minutes} min"},
+        "service_time": {"constant": f"{minutes} min"},
         "next": list(rules),
         **also,
     }
@@ -330,5 +330,5 @@ def test_touchpoint_is_reachable_through_start_with() -> None:
     data = branch(points, {"line": {"start_with": {"touchpoint": "till", "count": 3}}})
     assert warnings(data) == []
     # The till has no other arrivals, so 3 customers at 20 min each exactly fill the hour.
-    points["till"]["service"] = {"constant": "21 min"}
+    points["till"]["service_time"] = {"constant": "21 min"}
     assert warnings(data) == [overload_warning("till", "1.05")]

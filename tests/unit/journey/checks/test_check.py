@@ -38,24 +38,24 @@ def test_example_map_is_valid() -> None:
 REFUSED = {
     "unknown key": ("kano:", "knao:", "touchpoints.adviser.knao: unknown key, hint: did you mean kano?"),
     "unknown key at the top": ("currency:", "curency:", "curency: unknown key, hint: did you mean currency?"),
-    "unknown family": ("{erlang:", "{erlng:", "touchpoints.adviser.service.erlng: unknown key, hint: did you mean erlang?"),
-    "missing key": ("    service: {erlang: {mean: 20 min, k: 3}}\n", "", "touchpoints.adviser: the key service_time is missing"),
+    "unknown family": ("{erlang:", "{erlng:", "touchpoints.adviser.service_time.erlng: unknown key, hint: did you mean erlang?"),
+    "missing key": ("    service_time: {erlang: {mean: 20 min, k: 3}}\n", "", "touchpoints.adviser: the key service_time is missing"),
     "missing name": ("journey: City branch\n", "", "the key journey is missing, hint: for example journey: City branch"),
     "no text": ("journey: City branch", "journey: 5", "journey: text is required, found 5"),
     "no mapping": ("  door: {}", "  door: 5", "queues.door: entries of the form key: value are required, found 5"),
     "no list": ("serves: [door]", "serves: 5", "staff.greeters.serves: a list is required, found 5"),
     "nothing after a key": ("  door: {}", "  door:", ("queues.door: this key has no value, hint: add a value or remove the key; for an entry that needs "
         "no settings, write {}")),
-    "unit": ("high: 60 s", "high: 60", "touchpoints.welcome.service.triangular.high: the unit is missing, found 60, hint: write 60 min (or s, h, days)"),
+    "unit": ("high: 60 s", "high: 60", "touchpoints.welcome.service_time.triangular.high: the unit is missing, found 60, hint: write 60 min (or s, h, days)"),
     "word": ("kano: attractive", "kano: nice", "touchpoints.adviser.kano: one of 'must_be', 'linear' or 'attractive' is required, found nice"),
     "word in capitals": ("kano: attractive", "kano: LINEAR", "touchpoints.adviser.kano: one of 'must_be', 'linear' or 'attractive' is required, found LINEAR, hint: did you mean linear?"),
     "quoted number": ("cost_per_hour: 60", 'cost_per_hour: "60"', 'staff.tellers.cost_per_hour: a number is required, found "60", hint: write 60'),
     "patience": ("{patience: none}", "{patience: never}", "queues.adviser_line.patience: either the word none or a distribution is required, found never"),
-    "number alone": ("service: {erlang: {mean: 20 min, k: 3}}", "service: 20", "touchpoints.adviser.service: the unit is missing, found 20, hint: write 20 min"),
-    "mean alone": ("{erlang: {mean: 20 min, k: 3}}", "{erlang: 20 min}", ("touchpoints.adviser.service.erlang: entries of the form key: value are required, found 20 min, "
+    "number alone": ("service_time: {erlang: {mean: 20 min, k: 3}}", "service_time: 20", "touchpoints.adviser.service_time: the unit is missing, found 20, hint: write 20 min"),
+    "mean alone": ("{erlang: {mean: 20 min, k: 3}}", "{erlang: 20 min}", ("touchpoints.adviser.service_time.erlang: entries of the form key: value are required, found 20 min, "
         "hint: for example erlang: {mean: 20 min, k: 3}")),
-    "part of a mixture": ("{erlang: {mean: 20 min, k: 3}}", "{mixture: [{share: 1, of: 20}]}", "touchpoints.adviser.service.mixture[1].of: the unit is missing, found 20, hint: write 20 min"),
-    "share above 1": ("fails: 0.08", "fails: 8", "touchpoints.kiosk.fails: a number of 1 or less is required, found 8"),
+    "part of a mixture": ("{erlang: {mean: 20 min, k: 3}}", "{mixture: [{share: 1, of: 20}]}", "touchpoints.adviser.service_time.mixture[1].of: the unit is missing, found 20, hint: write 20 min"),
+    "share above 1": ("failure_rate: 0.08", "failure_rate: 8", "touchpoints.kiosk.failure_rate: a number of 1 or less is required, found 8"),
     "negative": ("cost_per_hour: 60", "cost_per_hour: -60", "staff.tellers.cost_per_hour: a number of 0 or more is required, found -60"),
     "reserved": ("  door: {}", "  other: {}\n  door: {}", "queues.other: other is a reserved name, hint: choose another name"),
     "time key": ("11:30: 4", "9:30: 4", "staff.tellers.count.9:30: a time of day in the form HH:MM is required, hint: write 09:30"),
@@ -63,7 +63,7 @@ REFUSED = {
     "hours missing": (", close: 17:00", "", "hours: an opening and a closing time are required"),
     "hours twice": ("at_close: serve", "mon: {open: 09:00, close: 10:00}", "hours: give either the same hours for every day or hours by day, not both"),
     "weekday's hours": ("{open: 09:00, close: 17:00, at_close: serve}", "{mon: {open: 09:00, close: 17:00}, tue: {open: 17:00, close: 17:00}}", "hours.tue: the closing time must be after the opening time"),
-    "segments": ("share: 0.9", "share: 0.8", "segments: the segment shares must sum to 1, found 0.9"),
+    "segments": (" share: 0.9", " share: 0.8", "segments: the segment shares must sum to 1, found 0.9"),
     "segment's share": ("    share: 0.9\n", "", "segments.regular.share: the key share is missing, hint: for example share: 0.9"),
     "needs": ("{regular: 0.3, vip: 0.6}", "{regular: 0.3, vip: 0.5}", "needs: the need shares of segment vip must sum to 1, found 0.9"),
     "need's share": ("{share: {regular: 0.3, vip: 0.6}, start", "{start", "needs.advice.share: the key share is missing"),
@@ -80,7 +80,7 @@ REFUSED = {
     "list without brackets": ("serves: [vip_line, counter_line]", "serves: vip_line, counter_line", "staff.tellers.serves[1]: unknown queue, found vip_line, counter_line, hint: write [vip_line, counter_line]"),
     "unknown destination": ("if_failed: counter", "if_failed: conter", "touchpoints.kiosk.if_failed: unknown touchpoint, found conter, hint: did you mean counter?"),
     "rule": ("{to: adviser,", "{to: advisor,", "touchpoints.counter.next[1].to: unknown touchpoint, found advisor, hint: did you mean adviser?"),
-    "split after abandonment": ("if_failed: counter", "if_failed: counter\n    if_reneged: {kiosk: 0.3, leave: 0.8}", ("touchpoints.kiosk.if_reneged: these shares must sum to 1, found 1.1, hint: the total is 0.1 too "
+    "split after abandonment": ("if_failed: counter", "if_failed: counter\n    if_abandoned: {kiosk: 0.3, leave: 0.8}", ("touchpoints.kiosk.if_abandoned: these shares must sum to 1, found 1.1, hint: the total is 0.1 too "
         "high, so adjust another share as well")),
     "rule's split": ("{kiosk: 0.6,", "{kiosks: 0.6,", "touchpoints.welcome.next[2].to.kiosks: unknown touchpoint, found kiosks, hint: did you mean kiosk?"),
     "rule's segment": ("when: {segment: vip}", "when: {segment: [regular, vlp]}", "touchpoints.welcome.next[1].when.segment: unknown segment, found vlp, hint: did you mean vip?"),
@@ -91,14 +91,14 @@ REFUSED = {
     "serves twice": ("serves: [adviser_line]", "serves: [adviser_line, adviser_line]", "staff.advisers.serves[2]: this queue is listed twice, found adviser_line"),
     "unserved": ("serves: [adviser_line]", "serves: [door]", ("queues.adviser_line: no staff group serves this queue, hint: list adviser_line under serves in a "
         "staff group")),
-    "by need": ("{cash: {gamma: {mean: 5", "{csh: {gamma: {mean: 5", "touchpoints.counter.service.by_need.csh: unknown need, found csh, hint: did you mean cash?"),
-    "by need lacks one": ("other: {gamma: {mean: 9 min, cv: 0.7}}", "", ("touchpoints.counter.service.by_need: no distribution for need advice, hint: add a distribution for "
+    "by need": ("{cash: {gamma: {mean: 5", "{csh: {gamma: {mean: 5", "touchpoints.counter.service_time.by_need.csh: unknown need, found csh, hint: did you mean cash?"),
+    "by need lacks one": ("other: {gamma: {mean: 9 min, cv: 0.7}}", "", ("touchpoints.counter.service_time.by_need: no distribution for need advice, hint: add a distribution for "
         "it, or use the key other for all that are not listed")),
     "by segment": ("{constant: 5 min}", "{by_segment: {vpi: {constant: 5 min}, other: {constant: 5 min}}}", "segments.vip.acceptable_wait.by_segment.vpi: unknown segment, found vpi, hint: did you mean vip?"),
     "acceptable wait": ("{constant: 5 min}", "{constant: 0 min}", "segments.vip.acceptable_wait: an acceptable wait above 0 is required"),
     "no rate": ("{09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}", "{}", "arrivals.per_hour: at least one time is required, found {}"),
     "no arrivals": ("  per_hour: {09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}\n", "", "arrivals: either per_hour or from_log is required, found neither"),
-    "arrival rate too high": ("scale: 1.0", "scale: 10000", "arrivals: the arrival rate exceeds 100000 an hour, found 660000, including volume_factor and the day factor"),
+    "arrival rate too high": ("volume_factor: 1.0", "volume_factor: 10000", "arrivals: the arrival rate exceeds 100000 an hour, found 660000, including volume_factor and the day factor"),
     "never open": ("{mon: 1.2, sat: 0.6, sun: 0}", "{mon: 0, tue: 0, wed: 0, thu: 0, fri: 0, sat: 0, sun: 0}", "arrivals.day_of_week: the branch is closed on every day of the week"),
     "balk without reason": ("balk: {at_length: 6, probability: 0.5}", "balk: {probability: 0.5}", "queues.kiosk_line.balk: at_length or expected_wait is required"),
     "last rule": ("      - {to: leave}\n", "", ("touchpoints.counter.next[1]: the last rule must apply to all remaining customers, hint: add - {to: "
@@ -108,21 +108,21 @@ REFUSED = {
     "measured nothing": ("queues:\n", "measured: {counter: {}}\nqueues:\n", "measured.counter: wait, served or gave_up is required, hint: for example {wait: 7 min}"),
     "measured without a queue": ("queues:\n", "measured: {sign: {wait: 7 min}}\nqueues:\n", ("measured.sign: this touchpoint has no queue, so it has no wait to measure, hint: touchpoints with "
         "a queue: welcome, ")),
-    "unreached": ("if_failed: counter", "if_failed: counter\n  loans: {stage: Advise, service: {constant: 5 min}}", "touchpoints.loans: no route leads to this touchpoint"),
+    "unreached": ("if_failed: counter", "if_failed: counter\n  loans: {stage: Advise, service_time: {constant: 5 min}}", "touchpoints.loans: no route leads to this touchpoint"),
     "endless": ("- {to: leave}", "- {to: counter}", ("touchpoints.counter: customers on this route never leave, found counter (served) → counter, hint: "
         "route one of these touchpoints to leave, or to a touchpoint that leads there; for a fixed group of "
         "customers who keep returning, use arrivals.population")),
-    "day_cv": ("scale: 1.0", "day_cv: 3", "arrivals.day_cv: a number of 2 or less is required, found 3"),
-    "small day_cv": ("scale: 1.0", "day_cv: 0.0001", "arrivals.day_cv: either 0 or a number of at least 0.001 is required, found 0.0001"),
+    "day_cv": ("volume_factor: 1.0", "day_cv: 3", "arrivals.day_cv: a number of 2 or less is required, found 3"),
+    "small day_cv": ("volume_factor: 1.0", "day_cv: 0.0001", "arrivals.day_cv: either 0 or a number of at least 0.001 is required, found 0.0001"),
     "head start": ("priority: 2", "head_start: -90 s", "segments.regular.head_start: a duration of 0 or more is required, found -90 s"),
     "people break down": ("serves: [door]", "serves: [door], breakdown: {uptime: {exponential: {mean: 20 h}}, repair: {constant: 30 min}}", "staff.greeters.breakdown: only machines can break down, found person, hint: add kind: machine"),
     "uptime": ("kind: machine", "kind: machine, breakdown: {uptime: {mixture: [{share: 0.99, of: {constant: 0 s}}, {share: 0.01, of: {constant: 99 min}}]}, repair: {constant: 0 s}}", "staff.machines.breakdown.uptime: a mean of 1 min or more is required, found 0.99 min"),
     "uptime by need": ("kind: machine", "kind: machine, breakdown: {uptime: {by_need: {other: {constant: 20 h}}}, repair: {constant: 30 min}}", "staff.machines.breakdown.uptime.by_need: a breakdown cannot depend on the need or segment of customers, found by_need"),
     "repair by segment": ("kind: machine", "kind: machine, breakdown: {uptime: {constant: 20 h}, repair: {mixture: [{share: 1, of: {by_segment: {other: {constant: 3 h}}}}]}}", "staff.machines.breakdown.repair.mixture[1].of.by_segment: a breakdown cannot depend on the need or segment of customers"),
     "repair missing": ("kind: machine", "kind: machine, breakdown: {uptime: {constant: 20 h}}", "staff.machines.breakdown: the key repair is missing, hint: for example repair: {constant: 30 min}"),
-    "wrap-up without server": ("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service: {constant: 1 min}, wrap_up: {constant: 1 min}, next: [{to: counter}]}", ("touchpoints.sign.wrap_up: wrap_up needs a server, but this touchpoint has no queue and therefore "
+    "wrap-up without server": ("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service_time: {constant: 1 min}, wrap_up: {constant: 1 min}, next: [{to: counter}]}", ("touchpoints.sign.wrap_up: wrap_up needs a server, but this touchpoint has no queue and therefore "
         "no staff, hint: add a queue to this touchpoint")),
-    "keep_server without server": ("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service: {constant: 1 min}, next: [{to: counter, keep_server: true}]}", ("touchpoints.sign.next[1].keep_server: keep_server needs a server, but this touchpoint has no queue "
+    "keep_server without server": ("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service_time: {constant: 1 min}, next: [{to: counter, keep_server: true}]}", ("touchpoints.sign.next[1].keep_server: keep_server needs a server, but this touchpoint has no queue "
         "and therefore no staff")),
     "keep_server before leave": ("- {to: leave}", "- {to: leave, keep_server: true}", ("touchpoints.counter.next[2].to: a rule with keep_server must lead to the customer's next "
         "touchpoint, found leave")),
@@ -138,15 +138,15 @@ REFUSED = {
     "delay to unknown touchpoint": ("- {to: leave}", "- {to: advisor, after: 2 days}", "touchpoints.counter.next[2].to: unknown touchpoint, found advisor, hint: did you mean adviser?"),
     "delay by need": ("- {to: leave}", "- {to: adviser, after: {by_need: {csh: {constant: 2 days}, other: {constant: 1 day}}}}", "touchpoints.counter.next[2].after.by_need.csh: unknown need, found csh, hint: did you mean cash?"),
     "delay without unit": ("- {to: leave}", "- {to: adviser, after: 2}", "touchpoints.counter.next[2].after: the unit is missing, found 2, hint: write 2 min (or s, h, days)"),
-    "back at once": ("scale: 1.0", "population: {count: 10, back_after: {mixture: [{share: 1, of: {constant: 0 s}}]}}", "arrivals.population.back_after.mixture[1].of: a mean of 1 min or more is required"),
-    "back by need": ("scale: 1.0", "population: {count: 10, back_after: {by_need: {other: {constant: 5 h}}}}", ("arrivals.population.back_after.by_need: the time between visits cannot depend on the need, which "
+    "back at once": ("volume_factor: 1.0", "population: {count: 10, back_after: {mixture: [{share: 1, of: {constant: 0 s}}]}}", "arrivals.population.back_after.mixture[1].of: a mean of 1 min or more is required"),
+    "back by need": ("volume_factor: 1.0", "population: {count: 10, back_after: {by_need: {other: {constant: 5 h}}}}", ("arrivals.population.back_after.by_need: the time between visits cannot depend on the need, which "
         "is not known until the customer arrives, hint: use by_segment")),
     "back on another day": ("- {to: leave}", "- {to: adviser, after: 2 days}", ("touchpoints.counter.next[2].after: a rule with after cannot be combined with a population, "
         "hint: remove either after or arrivals.population")),
     "back at noon": ("{open: 09:00, close: 17:00, at_close: serve}", "{every day: '09:00-12:00, 13:00-17:00'}", ("arrivals.population: a branch with a population cannot close during the day, hint: model the "
         "closure as a staff break")),
     "endless case": ("- {to: leave}", "- {to: counter, after: 2 days}", "touchpoints.counter: this case never ends, because every contact leads to another, found counter"),
-    "endless case of two": ("service: {erlang: {mean: 20 min, k: 3}}", "service: {erlang: {mean: 20 min, k: 3}}\n    next: [{to: again, after: 1 day}]\n  again: {stage: Advise, service: {constant: 5 min}, next: [{to: adviser, after: 3 days, when: {waited_over: 0 s}}, {to: adviser, after: 1 day}]}", ("touchpoints.adviser: this case never ends, because every contact leads to another, found adviser, "
+    "endless case of two": ("service_time: {erlang: {mean: 20 min, k: 3}}", "service_time: {erlang: {mean: 20 min, k: 3}}\n    next: [{to: again, after: 1 day}]\n  again: {stage: Advise, service_time: {constant: 5 min}, next: [{to: adviser, after: 3 days, when: {waited_over: 0 s}}, {to: adviser, after: 1 day}]}", ("touchpoints.adviser: this case never ends, because every contact leads to another, found adviser, "
         "again")),
     "start elsewhere": ("door: {}", "door: {start_with: {touchpoint: kiosk, count: 3}}", "queues.door.start_with.touchpoint: this touchpoint does not use this queue, found kiosk, hint: touchpoints that use this queue: welcome"),
     "start nowhere": ("door: {}", "door: {start_with: {touchpoint: welcom, count: 3}}", "queues.door.start_with.touchpoint: unknown touchpoint, found welcom, hint: did you mean welcome?"),
@@ -161,11 +161,11 @@ REFUSED = {
     "serves a group": ("vip_line: {}", "vip_line: {line_group: tills}\n  spare: {line_group: tills}", ("staff.greeters.serves[2]: serves must list queues, not a line group, found tills, hint: list the "
         "group's queues instead: vip_line, spare")),
     "unknown group": ("queue: vip_line", "queue: till", "touchpoints.vip_counter.queue: unknown queue, found till, hint: did you mean tills?"),
-    "appointments without a folder": ("scale: 1.0", "appointments: {file: a.csv, time: slot}", "arrivals.appointments.file: a map can use data files only if it is saved as a file, found a.csv"),
+    "appointments without a folder": ("volume_factor: 1.0", "appointments: {file: a.csv, time: slot}", "arrivals.appointments.file: a map can use data files only if it is saved as a file, found a.csv"),
     "roster without a folder": ("count: 2,", "count: {file: a.csv, time: from, count: agents},", "staff.advisers.count.file: a map can use data files only if it is saved as a file, found a.csv"),
     "roster's column": ("count: 2,", "count: {file: a.csv, time: from},", "staff.advisers.count: the keys time and count must be used together"),
-    "lateness": ("scale: 1.0", "appointments: {file: a.csv, time: slot, lateness: {normal: {mean: 2 min}}}", "arrivals.appointments.lateness.normal: the key sd is missing, hint: for example sd: 5 min"),
-    "data file without a folder": ("{erlang: {mean: 20 min, k: 3}}", "{empirical: {file: a.csv, column: c, unit: s}}", ("touchpoints.adviser.service.empirical.file: a map can use data files only if it is saved as a "
+    "lateness": ("volume_factor: 1.0", "appointments: {file: a.csv, time: slot, lateness: {normal: {mean: 2 min}}}", "arrivals.appointments.lateness.normal: the key sd is missing, hint: for example sd: 5 min"),
+    "data file without a folder": ("{erlang: {mean: 20 min, k: 3}}", "{empirical: {file: a.csv, column: c, unit: s}}", ("touchpoints.adviser.service_time.empirical.file: a map can use data files only if it is saved as a "
         "file, found a.csv")),
 }  # fmt: skip
 
@@ -173,9 +173,9 @@ REFUSED = {
 _SERVE_SPARE = ("serves: [door]", "serves: [door, spare]")
 # Further replacements that some cases need in order to produce exactly one error.
 MORE = {
-    "back on another day": [("scale: 1.0", "population: {count: 10, back_after: {constant: 5 h}}")],
-    "back at noon": [("scale: 1.0", "population: {count: 10, back_after: {constant: 5 h}}")],
-    "measured without a queue": [("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service: {constant: 1 min}, next: [{to: counter}]}")],
+    "back on another day": [("volume_factor: 1.0", "population: {count: 10, back_after: {constant: 5 h}}")],
+    "back at noon": [("volume_factor: 1.0", "population: {count: 10, back_after: {constant: 5 h}}")],
+    "measured without a queue": [("if_failed: counter", "if_failed: sign\n  sign: {stage: Arrive, service_time: {constant: 1 min}, next: [{to: counter}]}")],
     "group of unequal patience": [_SERVE_SPARE],
     "group of unequal balking": [_SERVE_SPARE],
     "serves a group": [("serves: [door]", "serves: [door, tills, spare]")],
@@ -220,10 +220,10 @@ def test_error_position_points_at_mistake(name: str, written: str) -> None:
 
 def test_all_errors_are_reported_in_file_order() -> None:
     text = changed(
-        ("share: 0.9", "share: 0.8"),
+        (" share: 0.9", " share: 0.8"),
         ("priority: 2", "priorty: 2"),
-        ("fails: 0.08", "fails: lots"),
-        ("  adviser:\n", "  loans: {stage: Advise, service: {constant: 5 min}}\n  adviser:\n"),
+        ("failure_rate: 0.08", "failure_rate: lots"),
+        ("  adviser:\n", "  loans: {stage: Advise, service_time: {constant: 5 min}}\n  adviser:\n"),
         ("queue: vip_line", "queue: vip_lin"),
         ("serves: [adviser_line]", "serves: [door]"),
         ("cost_per_hour: 60", "cost_per_hour: ~"),
@@ -236,7 +236,7 @@ def test_all_errors_are_reported_in_file_order() -> None:
         ("segments.regular.priorty", "unknown key"),
         ("staff.tellers.cost_per_hour", "null is not allowed"),
         ("queues.adviser_line", "no staff group serves this queue"),
-        ("touchpoints.kiosk.fails", "a number is required"),
+        ("touchpoints.kiosk.failure_rate", "a number is required"),
         ("touchpoints.vip_counter.queue", "unknown queue"),
         (
             "touchpoints.counter.next[2].to",
@@ -272,7 +272,7 @@ def test_all_missing_entries_are_reported_together() -> None:
 
 def test_misspelt_key_causes_no_follow_on_errors() -> None:
     for old, new in [
-        ("share: 0.9", "shre: 0.9"),
+        (" share: 0.9", " shre: 0.9"),
         ("stage: Advise", "stge: Advise"),
         ("next:\n      - {to: vip", "nxt:\n      - {to: vip"),
         ("\n  per_hour", "\n  per_huor"),
@@ -301,8 +301,8 @@ WARNED = {
     "unstaffed twice": ("count: 1, serves: [door]", "count: {10:00: 1, 12:00: 0, 12:30: 1}, serves: [door]", "this queue is unstaffed on mon-sat from 09:00 to 10:00, and at 1 other time", ("hint: customers who arrive during that time wait until 10:00; with balk: {expected_wait: true} "
         "they leave immediately")),
     "machine without kind": (", kind: machine", "", "staff.machines: the name of this group suggests machines", "hint: add kind: machine"),
-    "probability 0": ("if_failed: counter", "if_failed: counter\n    next: [{to: loans, probability: 0}, {to: leave}]\n  loans: {stage: Advise, service: {constant: 5 min}}", "touchpoints.loans: no customers reach this touchpoint, because its probability is 0", ""),
-    "no such customer": ("if_failed: counter", "if_failed: counter\n    next: [{to: loans, when: {need: advice}}, {to: leave}]\n  loans: {stage: Advise, service: {constant: 5 min}}", "touchpoints.loans: no customers reach this touchpoint, because its probability is 0", ""),
+    "probability 0": ("if_failed: counter", "if_failed: counter\n    next: [{to: loans, probability: 0}, {to: leave}]\n  loans: {stage: Advise, service_time: {constant: 5 min}}", "touchpoints.loans: no customers reach this touchpoint, because its probability is 0", ""),
+    "no such customer": ("if_failed: counter", "if_failed: counter\n    next: [{to: loans, when: {need: advice}}, {to: leave}]\n  loans: {stage: Advise, service_time: {constant: 5 min}}", "touchpoints.loans: no customers reach this touchpoint, because its probability is 0", ""),
     "shares": ("- {to: leave}", "- {to: kiosk, probability: 0.3}\n      - {to: vip_counter, probability: 0.3}\n      - {to: adviser, probability: 0.4}\n      - {to: leave}", "these probabilities look like shares", "found 0.3, 0.3, 0.4"),
     "unreachable rule": ("      - {to: counter}\n", "      - {to: counter}\n      - {to: leave}\n", ("touchpoints.welcome.next[4]: this rule is never reached, because the rule above it applies to all "
         "customers"), ""),
@@ -340,7 +340,7 @@ def test_questionable_map_is_accepted_with_warning(name: str) -> None:
     if name == "unused":
         changes.append(("serves: [door]", "serves: [door, spare]"))
     if name == "shares":
-        changes.append(("fails: 0.08", "fails: 0"))
+        changes.append(("failure_rate: 0.08", "failure_rate: 0"))
     journey = parse_journey(changed(*changes), "map.yaml")
     fitting = [str(warning) for warning in journey.warnings if words in str(warning) and more in str(warning)]
     assert len(fitting) == 1, journey.warnings
@@ -354,7 +354,7 @@ def test_questionable_map_is_accepted_with_warning(name: str) -> None:
     [
         ("0", "", "arrivals.per_hour"),
         ("{09:00: 0, 12:00: 0}", "", "arrivals.per_hour"),
-        ("40", ", scale: 0", "arrivals.scale"),
+        ("40", ", volume_factor: 0", "arrivals.volume_factor"),
         ("40", ", day_of_week: {mon: 0}", ""),
         ("{09:00: 0, 16:59: 1}", "", ""),
         ("0", ", appointments: {file: booked.csv, time: slot}", ""),
@@ -366,7 +366,7 @@ def test_map_without_arrivals_warns(tmp_path, per_hour, more, path) -> None:
         "journey: Empty\nhours: {open: 09:00, close: 17:00}\nsegments: {all: {share: 1}}\n"
         f"needs: {{any: {{share: 1, start: desk}}}}\narrivals: {{per_hour: {per_hour}{more}}}\n"
         "staff: {tellers: {count: 9, serves: [line]}}\nqueues: {line: {}}\n"
-        "touchpoints: {desk: {stage: Talk, queue: line, service: {constant: 1 min}}}\n"
+        "touchpoints: {desk: {stage: Talk, queue: line, service_time: {constant: 1 min}}}\n"
     )
     warnings = parse_journey(text, "map.yaml", tmp_path).warnings
     assert [warning.path for warning in warnings if warning.problem == "no customers ever arrive"] == [

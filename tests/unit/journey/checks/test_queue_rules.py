@@ -30,10 +30,16 @@ ERRORS = [
         "queues.line.extra_wait: the unit is missing, found 5, hint: write 5 min",
     ),
     ({"queues__line__extra_wait": {"once": "5 min"}}, "queues.line.extra_wait.once: unknown key"),
-    ({"queues__line__calls": {"a": 1, "b": 3}}, "queues.line.calls: the calling ratio never calls c"),
-    ({"queues__line__calls": {"aa": 1, "other": 3}}, "queues.line.calls.aa: unknown segment"),
-    ({"queues__line__calls": {"a": 1, "cash": 3}}, "either segments or needs, not both"),
-    ({"queues__line__calls": {"a": 0, "other": 3}}, "queues.line.calls.a: a number of 1 or more is required"),
+    (
+        {"queues__line__call_ratio": {"a": 1, "b": 3}},
+        "queues.line.call_ratio: the calling ratio never calls c",
+    ),
+    ({"queues__line__call_ratio": {"aa": 1, "other": 3}}, "queues.line.call_ratio.aa: unknown segment"),
+    ({"queues__line__call_ratio": {"a": 1, "cash": 3}}, "either segments or needs, not both"),
+    (
+        {"queues__line__call_ratio": {"a": 0, "other": 3}},
+        "queues.line.call_ratio.a: a number of 1 or more is required",
+    ),
     ({"queues__line__last_ticket": "4:30 pm"}, "hint: write 16:30"),
     ({"queues__line__last_ticket": ["16:30"]}, "for example 16:30 or {before_close: 30 min}"),
     ({"queues__line__callback": {"acceptable_wait": {"constant": "0 s"}}}, "an acceptable wait above 0"),
@@ -105,7 +111,7 @@ def test_rules_are_listed_for_the_map_or_for_some_queues() -> None:
 
 def test_calling_ratio_warns_until_the_listed_customers_share_the_queue() -> None:
     ratio = journeysim.load_journey("city-branch").patched(
-        {"queues.counter_line.calls": {"vip": 1, "regular": 3}}
+        {"queues.counter_line.call_ratio": {"vip": 1, "regular": 3}}
     )
     (warning,) = map(str, ratio.warnings)
     assert "only regular customers join this queue" in warning

@@ -28,7 +28,7 @@ def small_map(touchpoints: Data, queues: Data | None = None, **more: Any) -> Dat
     queues = queues or {}
     for point in touchpoints.values():
         point.setdefault("stage", "Transact")
-        point.setdefault("service", {"constant": "6 min"})
+        point.setdefault("service_time", {"constant": "6 min"})
     first = next(iter(touchpoints))
     data: Data = {
         "journey": "small",
@@ -69,9 +69,9 @@ ENDLESS: dict[str, tuple[Data, Data, str]] = {
         "a (served) → b (served) → a",
     ),
     "by a split": ({"a": {"next": [{"to": {"a": 1, "leave": 0}}]}}, {}, "a (served) → a"),
-    "always failing": ({"a": {"fails": 1, "if_failed": "a"}}, {}, "a (failed) → a"),
+    "always failing": ({"a": {"failure_rate": 1, "if_failed": "a"}}, {}, "a (failed) → a"),
     "after a failure": (
-        {"a": {"fails": 0.1, "if_failed": "a", "next": [{"to": "a", "when": {"failed_before": True}}, {"to": "leave"}]}},
+        {"a": {"failure_rate": 0.1, "if_failed": "a", "next": [{"to": "a", "when": {"failed_before": True}}, {"to": "leave"}]}},
         {},
         "a (served or failed) → a",
     ),
@@ -97,7 +97,7 @@ ENDLESS: dict[str, tuple[Data, Data, str]] = {
         "a (balked) → b (rejected) → c (served) → a",
     ),
     "reneged": (
-        {"a": {"queue": "line", "if_reneged": "b"}, "b": {"queue": "line", "if_reneged": "a"}},
+        {"a": {"queue": "line", "if_abandoned": "b"}, "b": {"queue": "line", "if_abandoned": "a"}},
         {"line": {}},
         "a (reneged) → b (reneged) → a",
     ),
@@ -113,21 +113,21 @@ def test_endless_loop_is_reported(name: str) -> None:
 
 LEAVING: dict[str, tuple[Data, Data]] = {
     "returns half of the time": ({"a": {"next": [{"to": {"a": 0.5, "leave": 0.5}}]}}, {}),
-    "fails now and then": ({"a": {"fails": 0.3, "if_failed": "a"}}, {}),
+    "fails now and then": ({"a": {"failure_rate": 0.3, "if_failed": "a"}}, {}),
     "condition on impossible failure": (
         {"a": {"next": [{"to": "a", "when": {"failed_before": True}}, {"to": "leave"}]}},
         {},
     ),
     "always failing once": (
-        {"a": {"fails": 1, "if_failed": "b"}, "b": {"next": [{"to": "a", "when": {"failed_before": False}}, {"to": "leave"}]}},
+        {"a": {"failure_rate": 1, "if_failed": "b"}, "b": {"next": [{"to": "a", "when": {"failed_before": False}}, {"to": "leave"}]}},
         {},
     ),
     "reneging without patience limit": (
-        {"a": {"queue": "line", "if_reneged": "a"}},
+        {"a": {"queue": "line", "if_abandoned": "a"}},
         {"line": {"patience": "none"}},
     ),
     "reneging with partial retry": (
-        {"a": {"queue": "line", "if_reneged": {"a": 0.5, "leave": 0.5}}},
+        {"a": {"queue": "line", "if_abandoned": {"a": 0.5, "leave": 0.5}}},
         {"line": {}},
     ),
     "rejection without capacity limit": ({"a": {"queue": "line", "if_rejected": "a"}}, {"line": {}}),
@@ -201,7 +201,7 @@ def test_expected_steps_of_example_map() -> None:
 def test_expected_steps_with_feedback() -> None:
     back = {"a": {"next": [{"to": "b"}]}, "b": {"next": [{"to": "a", "probability": 0.25}, {"to": "leave"}]}}
     assert compute_visit_steps(read(small_map(back))) == pytest.approx(np.full((2, 2), 1 / 0.75))
-    failing = {"a": {"fails": 0.2, "if_failed": "a"}}
+    failing = {"a": {"failure_rate": 0.2, "if_failed": "a"}}
     assert compute_visit_steps(read(small_map(failing))) == pytest.approx(np.full((1, 2), 1.25))
 
 
@@ -215,7 +215,7 @@ def test_loop_unreachable_for_a_need_is_ignored() -> None:
 
 def test_expected_steps_follow_failed_before() -> None:
     points = {
-        "a": {"fails": 0.25, "if_failed": "b", "next": [{"to": "b"}]},
+        "a": {"failure_rate": 0.25, "if_failed": "b", "next": [{"to": "b"}]},
         "b": {"next": [{"to": "c", "when": {"failed_before": True}, "probability": 0.5}, {"to": "leave"}]},
         "c": {},
     }
@@ -264,7 +264,7 @@ def test_load_is_work_divided_by_capacity() -> None:
 def test_groups_sharing_queues_are_checked_jointly() -> None:
     points: Data = {
         "a": {"queue": "x", "next": [{"to": "b"}]},
-        "b": {"queue": "y", "service": {"constant": "3 min"}},
+        "b": {"queue": "y", "service_time": {"constant": "3 min"}},
     }
     staff = {"one": {"count": 1, "serves": ["x", "y"]}, "two": {"count": 1, "serves": ["y"]}}
     data = small_map(points, {"x": {}, "y": {}}, staff=staff)
@@ -276,7 +276,7 @@ def test_groups_sharing_queues_are_checked_jointly() -> None:
     assert over.touchpoints == ("a",)
     assert over.load == pytest.approx(1.1)
     data["arrivals"] = {"per_hour": 9.9}
-    data["touchpoints"]["b"]["service"] = {"constant": "9 min"}
+    data["touchpoints"]["b"]["service_time"] = {"constant": "9 min"}
     (over,) = find_overloads(read(data))
     assert over.touchpoints == ("a", "b")
     assert over.load == pytest.approx(9.9 * 15 / 60 / 2)

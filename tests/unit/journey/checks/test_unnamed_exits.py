@@ -19,11 +19,11 @@ touchpoints:
   talk:
     stage: Advise
     queue: line
-    service: {constant: 30 min}
+    service_time: {constant: 30 min}
     next:
       - {name: drops, to: leave, probability: 0.3}
       - {name: decision, to: sign, after: 14 days}
-  sign: {stage: Sign, queue: line, service: {constant: 30 min}}
+  sign: {stage: Sign, queue: line, service_time: {constant: 30 min}}
 """
 NEXT = "touchpoints.talk.next"
 MORE_DROP = {f"{NEXT}.drops.probability": 0.9}
@@ -38,7 +38,9 @@ BOTH = SIGNED | {"outcomes": {"signed": {"kind": "success"}, "declined": {"kind"
 
 
 def step(*rules):
-    return {"stage": "Other", "service": {"constant": "1 min"}} | ({"next": list(rules)} if rules else {})
+    return {"stage": "Other", "service_time": {"constant": "1 min"}} | (
+        {"next": list(rules)} if rules else {}
+    )
 
 
 CHANGED = {

@@ -11,7 +11,7 @@ from journeysim.market import load_behaviour
 from journeysim.scenario import format_saved_scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 
-MEAN = "touchpoints.counter.service.gamma.mean"
+MEAN = "touchpoints.counter.service_time.gamma.mean"
 
 
 @pytest.mark.parametrize(
@@ -26,7 +26,7 @@ MEAN = "touchpoints.counter.service.gamma.mean"
         ("add: {staff.tellers.count: 1}, set: {staff.tellers.count: 7}", "staff.tellers.count", 8),
         ("add: {arrivals.per_hour: -2.5}", "arrivals.per_hour", 37.5),
         ("add: {arrivals.per_hour: 10%}", "arrivals.per_hour", 44),
-        ("add: {arrivals.volume_factor: -0.2}", "arrivals.scale", 0.8),
+        ("add: {arrivals.volume_factor: -0.2}", "arrivals.volume_factor", 0.8),
         ("add: {touchpoints.counter.service_time.gamma.mean: 30 s}", MEAN, "4.5 min"),
         ("add: {touchpoints.counter.service_time.gamma.mean: -1 min}", MEAN, "3 min"),
     ],
@@ -68,13 +68,16 @@ def test_an_amount_that_cannot_be_added_is_an_error(changes, message):
 
 def test_a_percentage_is_the_same_number_as_its_decimal():
     def parse(whole, part):
-        keys = f"fails: {part}, next: [{{to: leave, probability: {whole}}}], action: 50%, stage:"
+        keys = f"failure_rate: {part}, next: [{{to: leave, probability: {whole}}}], action: 50%, stage:"
         return parse_journey(SMALL_MAP.replace("share: 1", f"share: {whole}").replace("stage:", keys))
 
     percent, decimal = parse("100%", "5.7%"), parse(1, 0.057)
     assert percent.document.data == decimal.document.data
     assert percent.touchpoints["counter"].action == "50%"
-    assert percent.patched({"touchpoints.counter.failure_rate": "20%"}).touchpoints["counter"].fails == 0.2
+    assert (
+        percent.patched({"touchpoints.counter.failure_rate": "20%"}).touchpoints["counter"].failure_rate
+        == 0.2
+    )
     with pytest.raises(InputError, match="a number is required"):
         percent.patched({"arrivals.per_hour": "20%"})
 

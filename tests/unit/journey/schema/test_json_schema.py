@@ -20,7 +20,6 @@ from journeysim.journey import (
     parse_document,
     parse_journey,
     read_document,
-    to_current_data,
     to_current_path,
     to_written_data,
 )
@@ -107,12 +106,12 @@ def test_shipped_maps_validate(file: Path) -> None:
 
 
 def test_example_map_validates() -> None:
-    VALIDATOR.validate(to_current_data(parse_document(EXAMPLE, "x").data, "Journey"))
+    VALIDATOR.validate(parse_document(EXAMPLE, "x").data)
 
 
 @given(journey_maps())
 def test_random_maps_validate(data: Data) -> None:
-    VALIDATOR.validate(to_current_data(data, "Journey"))
+    VALIDATOR.validate(data)
 
 
 FURTHER_FORMS = """\
@@ -150,7 +149,7 @@ touchpoints:
   app:
     stage: Transact
     channel: app
-    service:
+    service_time:
       by_segment:
         urgent: {uniform: {low: 1 min, high: 3 min}}
         other: {empirical: {values: [2, 7.5], unit: min}}
@@ -160,7 +159,7 @@ touchpoints:
     lane: back
     kano: must_be
     wrap_up: {constant: 1 min}
-    service:
+    service_time:
       mixture:
         - {share: 0.9, of: {erlang: {mean: 4 min, k: 3}}}
         - {share: 0.1, of: {empirical: {file: data/s.csv, column: secs, unit: s}}}
@@ -173,7 +172,7 @@ touchpoints:
 
 def test_less_common_forms_validate() -> None:
     data = parse_document(FURTHER_FORMS, "x").data
-    VALIDATOR.validate(to_current_data(data, "Journey"))
+    VALIDATOR.validate(data)
     Journey.model_validate(data)
 
 
@@ -187,8 +186,8 @@ def test_less_common_forms_validate() -> None:
         ("11:30: 4", "11:30: 4.5"),
         ("mean: 3 min", "mean: 3"),
         ("mean: 3 min", "mean: 3 weeks"),
-        ("fails: 0.08", "fails: 1.5"),
-        ("fails: 0.08", "fails: yes"),
+        ("failure_rate: 0.08", "failure_rate: 1.5"),
+        ("failure_rate: 0.08", "failure_rate: yes"),
         ("kano: attractive", "kano: nice"),
         ("  door: {}", "  leave: {}"),
         ("  door: {}", "  ' door': {}"),
@@ -198,7 +197,7 @@ def test_less_common_forms_validate() -> None:
         ("{erlang: {mean: 20 min, k: 3}}", "{erlng: {mean: 20 min, k: 3}}"),
         ("{erlang: {mean: 20 min, k: 3}}", "{erlang: {mean: 20 min, k: 0}}"),
         ("{patience: none}", "{patience: never}"),
-        ("attentive: 0.8", "attentive: -0.8"),
+        ("attentive_share: 0.8", "attentive_share: -0.8"),
         ("priority: 2", "priority: high"),
     ],
 )

@@ -126,19 +126,21 @@ def test_changes_apply_in_order_and_removals_last(city: Journey) -> None:
 def test_value_can_change_by_percentage(city: Journey) -> None:
     rates = {"mon-fri": {"09:00": 20, "12:00": 40}, "sat": 15}
     after = city.patched({"arrivals.per_hour": rates}).patched(
-        {"arrivals.per_hour": "+10%", "touchpoints.vip_counter.service.gamma.mean": "-10%"}
+        {"arrivals.per_hour": "+10%", "touchpoints.vip_counter.service_time.gamma.mean": "-10%"}
     )
     assert [rate for _, rate in after.per_hour_on(date(2027, 1, 4))] == pytest.approx([22 * 1.2, 44 * 1.2])
-    assert after.touchpoints["vip_counter"].service.mean_min() == pytest.approx(6.3)
+    assert after.touchpoints["vip_counter"].service_time.mean_min() == pytest.approx(6.3)
     assert "a percentage change needs an existing number" in get_error_message(
-        city, {"touchpoints.counter.service": "-10%"}
+        city, {"touchpoints.counter.service_time": "-10%"}
     )
 
 
 def test_relative_change_of_omitted_number_uses_default(city: Journey) -> None:
-    without = city.patched({}, ["arrivals.scale"] if "scale" in city.arrivals.model_fields_set else [])
-    assert without.patched({"arrivals.scale": "+10%"}).arrivals.scale == pytest.approx(1.1)
-    assert without.patched({"arrivals.scale": "+0.5"}).arrivals.scale == 1.5
+    without = city.patched(
+        {}, ["arrivals.volume_factor"] if "scale" in city.arrivals.model_fields_set else []
+    )
+    assert without.patched({"arrivals.volume_factor": "+10%"}).arrivals.volume_factor == pytest.approx(1.1)
+    assert without.patched({"arrivals.volume_factor": "+0.5"}).arrivals.volume_factor == 1.5
     assert "a percentage change needs an existing number" in get_error_message(
         city, {"arrivals.day_cv": "+10%"}
     )
@@ -153,7 +155,7 @@ def test_tuples_and_numpy_numbers_are_accepted(city: Journey) -> None:
 
 @pytest.mark.parametrize("column", [pd.Series([1.0, 1.1]), pl.Series([1.0, 1.1]), np.array([1.0, 1.1])])
 def test_series_and_arrays_become_lists(column) -> None:
-    assert to_plain_data({"arrivals.scale": column}) == {"arrivals.scale": [1.0, 1.1]}
+    assert to_plain_data({"arrivals.volume_factor": column}) == {"arrivals.volume_factor": [1.0, 1.1]}
 
 
 @pytest.mark.parametrize(
@@ -261,7 +263,7 @@ def test_all_invalid_patches_are_reported_together(city: Journey) -> None:
     assert (
         len(
             get_error_message(
-                city, {"staff.tellers.cost_per_hour": -1, "touchpoints.kiosk.fails": 3}
+                city, {"staff.tellers.cost_per_hour": -1, "touchpoints.kiosk.failure_rate": 3}
             ).splitlines()
         )
         == 2
@@ -391,7 +393,7 @@ def test_errors_quote_setting(city: Journey) -> None:
         ("a.b.c", ["a", "b", "c"]),
         ('staff."No. 3".count', ["staff", "No. 3", "count"]),
         ("a. b .c", ["a", "b", "c"]),
-        ("touchpoints.柜台.service", ["touchpoints", "柜台", "service"]),
+        ("touchpoints.柜台.service_time", ["touchpoints", "柜台", "service_time"]),
         ("staff.No 3.count", ["staff", "No 3", "count"]),
     ],
 )

@@ -16,7 +16,7 @@ from journeysim.journey import Journey, list_daily_work, parse_journey
 
 MONDAY, TUESDAY, FRIDAY = date(2027, 1, 4), date(2027, 1, 5), date(2027, 1, 8)
 HOURS = {"mon-fri": "09:00-17:00"}
-DESK = {"stage": "Advise", "queue": "desk_line", "service": {"constant": "9 min"}}
+DESK = {"stage": "Advise", "queue": "desk_line", "service_time": {"constant": "9 min"}}
 FULL = {"on": "mon-fri", "hours": "09:00-17:00", "break": "30 min", "between": "11:30-14:00"}
 
 

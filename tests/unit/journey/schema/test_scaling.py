@@ -93,8 +93,8 @@ def test_values_from_file_are_inlined_when_scaled(tmp_path):
     (tmp_path / "s.csv").write_text("secs\n60\n120\n")
     text = MAP.replace("{constant: 20 s}", "{empirical: {file: s.csv, column: secs, unit: s}}")
     journey = parse_journey(text, folder=tmp_path)
-    data = journey.document.data["touchpoints"]["welcome"]["service"]
-    scaled = scale_distribution(journey.touchpoints["welcome"].service, data, 0.5)
+    data = journey.document.data["touchpoints"]["welcome"]["service_time"]
+    scaled = scale_distribution(journey.touchpoints["welcome"].service_time, data, 0.5)
     assert scaled == {"empirical": {"values": [0.5, 1.0], "unit": "min"}}
 
 

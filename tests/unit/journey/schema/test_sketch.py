@@ -163,19 +163,19 @@ PHOTO = {"served_by": "photographers", "service_time": "2 min"}
         (
             {"touchpoints.form.service_time": "6 min"},
             [],
-            lambda j: j.touchpoints["form"].service.mean_min(),
+            lambda j: j.touchpoints["form"].service_time.mean_min(),
             6,
         ),
         (
             {"touchpoints.form.service_time": "-25%"},
             [],
-            lambda j: j.touchpoints["form"].service.mean_min(),
+            lambda j: j.touchpoints["form"].service_time.mean_min(),
             6,
         ),
         (
             {"touchpoints.form.service_time.gamma.cv": 1},
             [],
-            lambda j: j.touchpoints["form"].service.gamma.cv,
+            lambda j: j.touchpoints["form"].service_time.gamma.cv,
             1,
         ),
         ({"touchpoints.pay.served_by": "clerks"}, [], lambda j: list(j.staff), ["clerks"]),
@@ -270,7 +270,7 @@ def test_a_step_needs_nothing_after_its_colon():
 @pytest.mark.parametrize("span", ["6-10 min", "6 to 10 minutes", "6~10分钟"])
 def test_a_range_of_durations_is_uniform(span):
     short = SHORT.replace("8 min", span)
-    uniform = parse_journey(short).touchpoints["form"].service.uniform
+    uniform = parse_journey(short).touchpoints["form"].service_time.uniform
     assert (uniform.low, uniform.high) == (6, 10)
     jsonschema.validate(yaml.safe_load(short), build_journey_schema())
     (error,) = find_errors(short.replace("6", "16"))

@@ -24,7 +24,7 @@ SHIPPED = sorted((ROOT / "journeys").glob("*.yaml"))
 HOURS = "hours: {open: 09:00, close: 17:00, at_close: serve}"
 MISTAKES = {
     "percent": ("cost_per_hour: 60", "cost_per_hour: 8%", "staff.tellers.cost_per_hour: a number is required, found 8%, hint: write 0.08"),
-    "decimal comma": ("fails: 0.08", "fails: 0,08", "a number is required, found 0,08, hint: write 0.08"),
+    "decimal comma": ("failure_rate: 0.08", "failure_rate: 0,08", "a number is required, found 0,08, hint: write 0.08"),
     "decimal comma in braces": ("{share: {regular: 0.7, vip: 0.4}", "{share: {regular: 0,7, vip: 0.4}", "needs.cash.share.regular: inside { } a comma ends the entry, found 0,7, hint: write 0.7"),
     "decimal comma of a duration": ("{mean: 21 min}", "{mean: 21,5 min}", "segments.regular.patience.exponential.mean: inside { } a comma ends the entry, found 21,5 min, hint: write 21.5 min"),
     "thousands in braces": ("margin_per_year: 9000", "margin_per_year: 9,000", "found 9,000, hint: write 9000"),

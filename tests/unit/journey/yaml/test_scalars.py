@@ -147,11 +147,11 @@ def test_invalid_name_is_rejected(text: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("path", "value", "words"),
     [
-        ("touchpoints.counter.fails", "0.5", "a number is required"),
-        ("touchpoints.counter.fails", True, "a number is required"),
-        ("touchpoints.counter.fails", "nan", "a number is required"),
-        ("touchpoints.counter.fails", -0.1, "0 or more"),
-        ("touchpoints.counter.fails", 1.1, "1 or less"),
+        ("touchpoints.counter.failure_rate", "0.5", "a number is required"),
+        ("touchpoints.counter.failure_rate", True, "a number is required"),
+        ("touchpoints.counter.failure_rate", "nan", "a number is required"),
+        ("touchpoints.counter.failure_rate", -0.1, "0 or more"),
+        ("touchpoints.counter.failure_rate", 1.1, "1 or less"),
         ("queues.line.capacity", 3.0, "a whole number is required"),
         ("queues.line.capacity", "3", "a whole number is required"),
         ("queues.line.capacity", True, "a whole number is required"),

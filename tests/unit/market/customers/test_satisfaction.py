@@ -28,7 +28,7 @@ PLAIN = behaviour_with(
     complaints__grumble=1.0,
     complaints__complain=0.0,
     complaints__media=0.0,
-    telling__bad_below=-0.2,
+    word_of_mouth__bad_below=-0.2,
 )
 STREAMS = RandomStreams(3, 0)
 
@@ -141,7 +141,7 @@ def test_audience_quantile_survives_underflow():
 def test_neutral_visits_are_not_told_and_bad_ones_reach_more():
     people = 20_000
     visits = make_visits(list(range(people)), [(-0.5, 0.0, 0.5)[k % 3] for k in range(people)])
-    stories = sample_stories(visits, PLAIN.telling, STREAMS)
+    stories = sample_stories(visits, PLAIN.word_of_mouth, STREAMS)
     assert set(np.unique(stories.visit % 3)) == {0, 2}
     assert_array_equal(stories.sign, np.where(stories.visit % 3 == 0, -1, 1))
     assert_array_equal(stories.sender, stories.visit)

@@ -11,9 +11,9 @@ from journeysim.market import OURS, MarketOption, ScoreDistribution
 from journeysim.market.projection.replication import Projection, project_options
 
 SILENT = behaviour_with(
-    telling__probability=0.0, complaints__media_reach=0, leaving__contagion=0.0, leaving__per_year=0.6
+    word_of_mouth__probability=0.0, complaints__media_reach=0, churn__contagion=0.0, churn__annual_rate=0.6
 )
-TALKING = behaviour_with(leaving__per_year=0.6)
+TALKING = behaviour_with(churn__annual_rate=0.6)
 MEANS = {"Today": 0.1, "Better": 0.6, "Worse": -0.5}
 
 
@@ -53,7 +53,7 @@ def test_attribution_is_the_same_for_an_option_run_alone():
         assert by_word_of_mouth(alone) == by_word_of_mouth(together[number])
 
 
-@pytest.mark.parametrize("change", [{"arrivals.scale": 0}, {"hours": {"mon": "09:00-10:00"}}])
+@pytest.mark.parametrize("change", [{"arrivals.volume_factor": 0}, {"hours": {"mon": "09:00-10:00"}}])
 def test_attribution_works_for_closed_branches(change):
     scenario = make_scenario({"Today": {}, "Closed": {"set": change}})
     options = [MarketOption(option.name, option.market, option.behaviour) for option in scenario.options]

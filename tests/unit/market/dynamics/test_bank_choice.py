@@ -61,7 +61,7 @@ def choice_probabilities(
     total = np.zeros(liked.shape)
     for share, utility in (
         (CHOOSING.by_reputation, liked),
-        (CHOOSING.by_strength, banks.strength),
+        (CHOOSING.by_size, banks.strength),
         (CHOOSING.by_convenience, 0.0),
     ):
         weight = np.exp(utility + constants[:, state.segment[people]].T) * elsewhere
@@ -82,7 +82,7 @@ def expected_losses(state: State) -> ChurnProbabilities:
     usual = ChurnCalibration(np.ones(3), np.ones((3, 2)))
     drawn = build_attraction(state, BANKS, CHOOSING)
     return ChurnProbabilities.from_hazards(
-        compute_hazards(state, np.zeros(state.people), drawn, usual, RULES.leaving)
+        compute_hazards(state, np.zeros(state.people), drawn, usual, RULES.churn)
     )
 
 

@@ -98,21 +98,21 @@ class UnhappyLeave(MarketRules):
         return np.where(customers.satisfaction < 0, 1.2, 0.1)
 
 
-CHURN = {"behaviour.leaving.per_year": 0.4}
+CHURN = {"behaviour.churn.annual_rate": 0.4}
 REVIEWS = {"word_of_mouth": {"reviews": {"posted": 0.5, "per_star": 2, "half_life_months": 1}}}
 FEWER_TELLERS = {"staff.tellers.count": 1}
 CASES = {
     "staff": ({"set": FEWER_TELLERS}, {}, None),
     "hours": ({"set": {"hours": {"open": "09:00", "close": "10:00"}}}, {}, None),
-    "closed": ({"set": {"arrivals.scale": 0}}, {}, None),
+    "closed": ({"set": {"arrivals.volume_factor": 0}}, {}, None),
     "price": ({"set": {"segments.regular.margin_per_year": 1400}}, {}, None),
     "new customers": ({"new_customers": 60}, {}, None),
     "rating": ({"set": {"market.programmes": {"Answers": {"stars": 1}}}}, REVIEWS, None),
     "custom hazard": ({"set": FEWER_TELLERS}, {}, UnhappyLeave()),
     "save call": ({"set": {"market.programmes": {"Call": {"win_back": 0.5}}}}, {}, None),
     "win-back": ({"set": {"market.programmes": {"Back": {"win_back": 0.6, "after_months": 1}}}}, {}, None),
-    "referral": ({"set": {"market.programmes": {"Refer": {"referral": 0.1}}}}, {}, None),
-    "onboarding": ({"set": {"market.programmes": {"Welcome": {"churn": 0.3}}}}, {}, None),
+    "referral": ({"set": {"market.programmes": {"Refer": {"referral_conversion_rate": 0.1}}}}, {}, None),
+    "onboarding": ({"set": {"market.programmes": {"Welcome": {"churn_factor": 0.3}}}}, {}, None),
 }
 
 

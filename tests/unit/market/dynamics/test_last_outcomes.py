@@ -22,11 +22,11 @@ journey:
   needs: {claim: {share: 0.5, start: claim}, balance: {share: 0.5, start: app}}
   outcomes: {paid: {kind: success, score: 0.5}, refused: {kind: loss, score: -1}}
   touchpoints:
-    app: {stage: Use, channel: app, service: {constant: 1 min}}
+    app: {stage: Use, channel: app, service_time: {constant: 1 min}}
     claim:
       stage: Claim
       channel: app
-      service: {constant: 5 min}
+      service_time: {constant: 5 min}
       next: [{to: leave, outcome: refused, probability: 0.3}, {to: leave, outcome: paid}]
 """
 

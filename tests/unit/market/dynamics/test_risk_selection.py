@@ -64,7 +64,7 @@ def simulate_effects(metric, months, seeds):
     scenario = make_scenario(
         {"Today": {}, "Option": {"set": {"staff.tellers.count": 1}}},
         {"months": months},
-        set={"behaviour.leaving.per_year": 0.6},
+        set={"behaviour.churn.annual_rate": 0.6},
     )
     options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
     return np.array(

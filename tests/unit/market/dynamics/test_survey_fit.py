@@ -78,7 +78,9 @@ def test_survey_separates_talking_from_persuasion_and_leaves_other_samples_alone
 
     def correlate(samples):
         rules = [options[0].behaviour for options, _ in samples]
-        values = [(each.hearing.strong, each.telling.probability, each.choosing.reputation) for each in rules]
+        values = [
+            (each.hearing.strong, each.word_of_mouth.probability, each.choosing.reputation) for each in rules
+        ]
         return np.corrcoef(np.log(values).T + np.arange(16) * 1e-9)[np.triu_indices(3, 1)]
 
     assert correlate(plain)[0] == pytest.approx(1)
@@ -92,7 +94,7 @@ def test_survey_separates_talking_from_persuasion_and_leaves_other_samples_alone
 
 def test_list_of_assumptions_shows_what_a_survey_adds_and_replaces():
     listed = {each.path: each for each in list_sampled_parameters(build(SURVEY | SIZES, sampling="spread"))}
-    assert listed["telling.probability"].entered
+    assert listed["word_of_mouth.probability"].entered
     assert (listed["choosing.reputation"].low, listed["choosing.reputation"].high) == (3, 12)
     interval = listed["market.survey.recommended_us"]
     assert (interval.low, interval.high) == pytest.approx((0.305, 0.398), abs=0.001)
@@ -107,10 +109,10 @@ def test_option_changes_the_fitted_or_sampled_value():
     ((sampled, _),) = sample(scenario, 1)
     warm = warm_up_market(sampled[0], RandomStreams(1, 0), 10.0)
     today, more, fixed = (warm.fork(option).behaviour for option in sampled)
-    assert today.telling.probability != sampled[0].behaviour.telling.probability
-    assert more.telling.probability == pytest.approx(1.5 * today.telling.probability)
+    assert today.word_of_mouth.probability != sampled[0].behaviour.word_of_mouth.probability
+    assert more.word_of_mouth.probability == pytest.approx(1.5 * today.word_of_mouth.probability)
     assert more.choosing.reputation == pytest.approx(1.5 * today.choosing.reputation)
-    assert fixed.telling.probability == 0.9
+    assert fixed.word_of_mouth.probability == 0.9
     assert today.choosing.by_reputation == more.choosing.by_reputation != 0.5
 
 

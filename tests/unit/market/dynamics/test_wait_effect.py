@@ -88,7 +88,7 @@ def test_the_ratio_changes_an_options_effect_but_not_total_churn():
 def test_replications_sample_the_interval_as_a_95_percent_interval():
     options = build_market_task(build({RATIO: "1.07 to 1.12"})).alternatives
     sampled = [apply_parameter_sample(options, 0, 1, number, "spread") for number in range(16)]
-    ratios = [option.behaviour.leaving.hazard_ratio_per_minute for (option,), _ in sampled]
+    ratios = [option.behaviour.churn.hazard_ratio_per_minute for (option,), _ in sampled]
     assert ratios == [values["hazard_ratio"] for _, values in sampled]
     assert np.log(ratios).mean() == pytest.approx(np.log(1.07 * 1.12) / 2)
     assert np.log(ratios).std(ddof=1) == pytest.approx(np.log(1.12 / 1.07) / 3.92, rel=0.02)
@@ -115,7 +115,7 @@ def test_a_young_bank_loses_customers_as_its_cohorts_do():
     scenario = build(
         {f"behaviour.churn.{key}": value for key, value in rules.items()}, tenures=list(range(72))
     )
-    shape = TenureCurve.from_rules(default_behaviour().leaving.model_copy(update={"spread": 1.5}))
+    shape = TenureCurve.from_rules(default_behaviour().churn.model_copy(update={"spread": 1.5}))
     curve, tenures = shape.solve_level(lambda each: each.annual_churn, 0.04), np.arange(72)
     expected = 1 - np.exp(curve.log_survival(tenures + 12) - curve.log_survival(tenures)).mean()
     run = journeysim.run(scenario, replications=2, jobs=1, progress=None)

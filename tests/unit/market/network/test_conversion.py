@@ -154,7 +154,7 @@ def test_node_attributes_are_kept_and_others_fill_the_shares():
 def test_our_nodes_remain_customers_and_visit_at_the_usual_rate():
     graph = with_banks(nx.cycle_graph(140), ("ours", 140))
     nx.set_node_attributes(graph, "young", "segment")
-    run = simulate(town(network=graph, burn_in_months=12, months=1), steps=True)
+    run = simulate(town(network=graph, warm_up_months=12, months=1), steps=True)
     assert set(run.visits["node_id"]) <= set(graph)
     assert set(run.visits["segment"]) == {"young"}
     assert run.visits.height == pytest.approx(21 * 3 * 4, rel=0.2)

@@ -120,7 +120,7 @@ def test_invalid_forms_are_rejected(data, problem, hint):
 )
 def test_predicted_reproduction_number_matches_the_network(data: Any) -> None:
     scenario = make_scenario(
-        market={"network": data, "customers": 1750}, set={"behaviour.telling.relay": 0.9}
+        market={"network": data, "customers": 1750}, set={"behaviour.word_of_mouth.relay": 0.9}
     )
     (number,) = re.findall(
         r"passing on of stories: each case causes about ([\d.]+) more", "\n".join(map(str, scenario.warnings))

@@ -35,7 +35,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def leaves(data: Any, path: str = "") -> list[str]:
-    if path == "worlds":
+    if path == "parameter_sampling":
         return []
     if not isinstance(data, dict):
         return [path]
@@ -65,17 +65,17 @@ def test_list_is_complete_and_matches_the_preset(name: str) -> None:
 
 def test_values_set_by_the_scenario_are_marked(folder: Path) -> None:
     text = HEAD + (
-        "behaviour: {preset: evidence, set: {telling.told_bad: 12, telling.told_good: 4.5}}\n"
+        "behaviour: {preset: evidence, set: {word_of_mouth.told_bad: 12, word_of_mouth.told_good: 4.5}}\n"
         "set: {behaviour.waiting.unnoticed: 90 s}\n"
         "options:\n  A: {}\n  B:\n"
-        "    set: {behaviour.complaints.recovery: fast, behaviour.telling.told_bad: 12}\n"
+        "    set: {behaviour.complaints.recovery: fast, behaviour.word_of_mouth.told_bad: 12}\n"
     )
     assumptions = collect_assumptions(parse_scenario(text, "s.yaml", folder))
     by_path = {parameter.path: parameter for parameter in assumptions.parameters}
     assert assumptions.name == "Evidence"
-    assert by_path["telling.told_bad"].value == 12
-    assert by_path["telling.told_bad"].source == "set by the scenario, in place of 9.0"
-    assert by_path["telling.told_good"].source.startswith("set by the scenario")
+    assert by_path["word_of_mouth.told_bad"].value == 12
+    assert by_path["word_of_mouth.told_bad"].source == "set by the scenario, in place of 9.0"
+    assert by_path["word_of_mouth.told_good"].source.startswith("set by the scenario")
     assert by_path["waiting.unnoticed"].value == "1.5 min"
     assert by_path["waiting.unnoticed"].source == "set by the scenario, in place of 1 min"
     assert by_path["waiting.power"].source.endswith("(Tversky & Kahneman 1992)")
@@ -106,24 +106,24 @@ def test_sources_are_read_from_end_of_line_comments(folder: Path) -> None:
         parameter.path: parameter.source
         for parameter in collect_assumptions(load_behaviour("own.yaml", folder)).parameters
     }
-    assert sources["telling.told_bad"] == "branch survey # 2026"
-    assert sources["telling.told_good"] == "no source given"
+    assert sources["word_of_mouth.told_bad"] == "branch survey # 2026"
+    assert sources["word_of_mouth.told_good"] == "no source given"
     assert sources["waiting.acceptable.median"] == "quoted"
     assert {sources[f"effort.{name}"] for name in ("contact", "handover", "failure", "most")} == {"flow"}
 
 
 def test_resolved_scenario_keeps_inherited_sources(folder: Path) -> None:
-    text = HEAD + "behaviour: {preset: evidence, set: {telling.told_bad: 12}}\n"
+    text = HEAD + "behaviour: {preset: evidence, set: {word_of_mouth.told_bad: 12}}\n"
     resolved = parse_scenario(text, "s.yaml", folder).resolved
     again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
     sources = {parameter.path: parameter.source for parameter in collect_assumptions(again).parameters}
-    assert sources["telling.told_bad"] == "set in this scenario; 9.0 in the preset evidence"
-    assert sources["telling.dispersion"].startswith("TARP")
+    assert sources["word_of_mouth.told_bad"] == "set in this scenario; 9.0 in the preset evidence"
+    assert sources["word_of_mouth.dispersion"].startswith("TARP")
 
 
 def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     name = "柜台[/red]" * 9
-    text = HEAD + f"options: {{A: {{}}, '{name}': {{set: {{behaviour.telling.told_bad: 3}}}}}}\n"
+    text = HEAD + f"options: {{A: {{}}, '{name}': {{set: {{behaviour.word_of_mouth.told_bad: 3}}}}}}\n"
     # The parameters that no preset has are listed once they are set.
     text += (
         "set: {behaviour.visits.satisfied_score: 0.1, behaviour.churn.hazard_ratio_per_minute: 1.05, "

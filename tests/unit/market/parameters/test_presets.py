@@ -12,7 +12,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
-from journeysim.journey import get_nested, to_current_data, to_current_path
+from journeysim.journey import get_nested, to_current_path
 from journeysim.market import (
     PRESETS,
     Behaviour,
@@ -50,7 +50,7 @@ def scenario_problems(text: str, folder: Path) -> list[str]:
 
 def told_bad(text: str, folder: Path) -> list[float]:
     scenario = parse_scenario(HEAD + text, "s.yaml", folder)
-    return [option.behaviour.telling.told_bad for option in scenario.options]
+    return [option.behaviour.word_of_mouth.told_bad for option in scenario.options]
 
 
 def test_default_preset_is_rules_of_thumb() -> None:
@@ -58,7 +58,7 @@ def test_default_preset_is_rules_of_thumb() -> None:
     assert default.behaviour == "Rules of thumb"
     assert load_behaviour().behaviour == load_behaviour("rules-of-thumb").behaviour == default
     assert default_behaviour() is default
-    assert default.telling.told_bad == 9
+    assert default.word_of_mouth.told_bad == 9
     assert default.waiting.acceptable.median == 15.0
 
 
@@ -74,8 +74,10 @@ def test_presets_have_the_same_keys_in_the_same_order() -> None:
         return {name: keys(inner) for name, inner in data.items()} if isinstance(data, dict) else None
 
     first, second = (keys(load_preset(name).data) for name in PRESETS)
-    for switched_off in ("telling.intensity", "leaving.contagion_strong"):
-        del second["worlds"]["word_of_mouth"][switched_off]  # the default preset has no range for these
+    for switched_off in ("word_of_mouth.intensity", "churn.contagion_strong"):
+        del second["parameter_sampling"]["word_of_mouth"][
+            switched_off
+        ]  # the default preset has no range for these
     assert to_yaml_order(first) == to_yaml_order(second)
 
 
@@ -87,60 +89,61 @@ def test_evidence_preset_uses_published_values() -> None:
     training, evidence = (load_preset(name).behaviour for name in PRESETS)
     assert (training.waiting.overestimation, evidence.waiting.overestimation) == (1.2, 1.36)
     # Mortality is about 1% a year. With 6 good visits per bad one, good stories outnumber bad ones 3 to 1.
-    assert evidence.leaving.died == pytest.approx(0.01, abs=0.001)
-    assert 6 * evidence.telling.told_good / evidence.telling.told_bad == pytest.approx(3)
-    assert evidence.leaving.contagion == 0.8
+    assert evidence.churn.died == pytest.approx(0.01, abs=0.001)
+    assert 6 * evidence.word_of_mouth.told_good / evidence.word_of_mouth.told_bad == pytest.approx(3)
+    assert evidence.churn.contagion == 0.8
 
 
 def test_behaviour_file_in_the_scenario_folder(folder: Path) -> None:
-    assert load_behaviour("own.yaml", folder).behaviour.telling.told_bad == 7
+    assert load_behaviour("own.yaml", folder).behaviour.word_of_mouth.told_bad == 7
     assert load_behaviour({"file": "own.yaml"}, folder).behaviour.waiting.overestimation == 1.36
-    changed = load_behaviour({"file": "own.yaml", "set": {"telling.told_bad": 8}}, folder)
-    assert (changed.behaviour.telling.told_bad, changed.data["telling"]["told_bad"]) == (8, 8)
-    assert changed.base.data["telling"]["told_bad"] == 7
+    changed = load_behaviour({"file": "own.yaml", "set": {"word_of_mouth.told_bad": 8}}, folder)
+    assert (changed.behaviour.word_of_mouth.told_bad, changed.data["word_of_mouth"]["told_bad"]) == (8, 8)
+    assert changed.base.data["word_of_mouth"]["told_bad"] == 7
     assert told_bad("behaviour: own.yaml\n", folder) == [7]
 
 
 def test_preset_with_overrides(folder: Path) -> None:
     loaded = load_behaviour({"preset": "evidence", "set": {"waiting.acceptable.median": "12 min"}})
     assert (loaded.behaviour.behaviour, loaded.behaviour.waiting.acceptable.median) == ("Evidence", 12)
-    only_changes = load_behaviour({"set": {"telling.told_good": 1}}).behaviour
-    assert (only_changes.behaviour, only_changes.telling.told_good) == ("Rules of thumb", 1)
-    assert told_bad("behaviour:\n  set:\n    telling.told_bad: 3\n", folder) == [3]
-    assert default_behaviour().telling.told_bad == 9
+    only_changes = load_behaviour({"set": {"word_of_mouth.told_good": 1}}).behaviour
+    assert (only_changes.behaviour, only_changes.word_of_mouth.told_good) == ("Rules of thumb", 1)
+    assert told_bad("behaviour:\n  set:\n    word_of_mouth.told_bad: 3\n", folder) == [3]
+    assert default_behaviour().word_of_mouth.told_bad == 9
 
 
 def test_override_precedence(folder: Path) -> None:
     text = (
-        "behaviour: {preset: evidence, set: {telling.told_bad: 1, telling.told_good: 1}}\n"
-        "set: {behaviour.telling.told_bad: 2, staff.tellers.count: 4}\n"
-        "options: {A: {}, B: {set: {behaviour.telling.told_bad: 3}}}\n"
-        "grid: {behaviour.telling.told_bad: [4, 5]}\n"
+        "behaviour: {preset: evidence, set: {word_of_mouth.told_bad: 1, word_of_mouth.told_good: 1}}\n"
+        "set: {behaviour.word_of_mouth.told_bad: 2, staff.tellers.count: 4}\n"
+        "options: {A: {}, B: {set: {behaviour.word_of_mouth.told_bad: 3}}}\n"
+        "grid: {behaviour.word_of_mouth.told_bad: [4, 5]}\n"
     )
     assert told_bad(text, folder) == [2, 3, 4, 5]
     (folder / "s.yaml").write_text(HEAD + text)
-    scenario = load_scenario(folder / "s.yaml", changes=["behaviour.telling.told_good=6"])
-    assert [option.behaviour.telling.told_good for option in scenario.options] == [6] * 4
-    assert [option.name for option in scenario.options][-1] == "telling.told_bad=5"
+    scenario = load_scenario(folder / "s.yaml", changes=["behaviour.word_of_mouth.told_good=6"])
+    assert [option.behaviour.word_of_mouth.told_good for option in scenario.options] == [6] * 4
+    assert [option.name for option in scenario.options][-1] == "word_of_mouth.told_bad=5"
     assert scenario.options[0].journey.staff["tellers"].roster_steps() == [(0, 4)]
-    assert scenario.behaviour.behaviour.telling.told_bad == 2
-    bare = load_scenario(folder / "map.yaml", changes=["behaviour.telling.told_bad=12"])
-    assert bare.options[0].behaviour.telling.told_bad == 12
+    assert scenario.behaviour.behaviour.word_of_mouth.told_bad == 2
+    bare = load_scenario(folder / "map.yaml", changes=["behaviour.word_of_mouth.told_bad=12"])
+    assert bare.options[0].behaviour.word_of_mouth.told_bad == 12
 
 
 def test_resolved_scenario_includes_the_behaviour(folder: Path) -> None:
     text = (
-        "behaviour: {file: own.yaml, set: {telling.told_good: 3}}\nset: {behaviour.waiting.unnoticed: 90 s}\n"
+        "behaviour: {file: own.yaml, set: {word_of_mouth.told_good: 3}}\n"
+        "set: {behaviour.waiting.unnoticed: 90 s}\n"
         "options: {A: {}, B: {set: {behaviour.complaints.recovery: fast}}}\n"
     )
     scenario = parse_scenario(HEAD + text, "s.yaml", folder)
-    again = parse_scenario(to_yaml(dict(scenario.resolved)), "resolved.yaml", folder / "elsewhere")
-    assert again.resolved == scenario.resolved
+    again = parse_scenario(to_yaml(dict(scenario.settings)), "resolved.yaml", folder / "elsewhere")
+    assert again.resolved == scenario.settings
     assert [option.behaviour for option in again.options] == [option.behaviour for option in scenario.options]
-    assert compute_run_id(again.resolved, {}) == compute_run_id(scenario.resolved, {})
-    assert scenario.resolved["behaviour"]["telling"]["told_good"] == 3
+    assert compute_run_id(again.resolved, {}) == compute_run_id(scenario.settings, {})
+    assert scenario.settings["behaviour"]["word_of_mouth"]["told_good"] == 3
     plain = parse_scenario(HEAD, "s.yaml", folder)
-    assert compute_run_id(plain.resolved, {}) != compute_run_id(scenario.resolved, {})
+    assert compute_run_id(plain.resolved, {}) != compute_run_id(scenario.settings, {})
     assert Behaviour.model_validate(plain.resolved["behaviour"]) == default_behaviour()
 
 
@@ -149,18 +152,18 @@ def test_saved_run_reproduces_its_behaviour(folder: Path) -> None:
     done = run(load_scenario(folder / "s.yaml"), jobs=1, out=folder / "runs")
     assert done.folder is not None
     (folder / "own.yaml").unlink()
-    assert load_scenario(done.folder / "scenario.yaml").options[0].behaviour.telling.told_bad == 7
+    assert load_scenario(done.folder / "scenario.yaml").options[0].behaviour.word_of_mouth.told_bad == 7
 
 
 def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
     (folder / "base").mkdir()
     (folder / "own.yaml").rename(folder / "base" / "own.yaml")
-    for form in ("own.yaml", "{file: own.yaml, set: {telling.told_good: 3}}"):
+    for form in ("own.yaml", "{file: own.yaml, set: {word_of_mouth.told_good: 3}}"):
         (folder / "base" / "base.yaml").write_text(f"scenario: B\njourney: ../map.yaml\nbehaviour: {form}\n")
         extending = parse_scenario("scenario: S\nextends: base/base.yaml\n", "s.yaml", folder)
-        assert extending.options[0].behaviour.telling.told_bad == 7
+        assert extending.options[0].behaviour.word_of_mouth.told_bad == 7
     changed = parse_scenario("scenario: S\nextends: base/base.yaml\nbehaviour: evidence\n", "s.yaml", folder)
-    assert changed.options[0].behaviour.telling.told_bad == 9
+    assert changed.options[0].behaviour.word_of_mouth.told_bad == 9
 
 
 @pytest.mark.parametrize(
@@ -196,12 +199,12 @@ def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
             "s.yaml:3:31: behaviour.file: give either a preset or a file, not both",
         ),
         (
-            "behaviour: {set: {telling.tolld_bad: 3}}",
-            "s.yaml:3:19: behaviour.telling.tolld_bad: unknown path, found tolld_bad, hint: did you mean",
+            "behaviour: {set: {word_of_mouth.tolld_bad: 3}}",
+            "s.yaml:3:19: behaviour.word_of_mouth.tolld_bad: unknown path, found tolld_bad, hint: did",
         ),
         (
-            "behaviour: {set: {telling.told_bad: -1}}",
-            "s.yaml:3:37: behaviour.telling.told_bad: a number of 0 or more",
+            "behaviour: {set: {word_of_mouth.told_bad: -1}}",
+            "s.yaml:3:37: behaviour.word_of_mouth.told_bad: a number of 0 or more",
         ),
         (
             "behaviour: {behaviour: Own, waitin: {}}",
@@ -218,16 +221,16 @@ def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
         ("set: {behaviour: evidence}", "s.yaml:3:7: behaviour: the path must name a key inside this section"),
         ("set: {behaviour.: 3}", "s.yaml:3:7: behaviour: a path of names joined by dots is required"),
         (
-            "remove: [behaviour.telling]",
-            "s.yaml:3:10: behaviour.telling: a behaviour parameter cannot be removed",
+            "remove: [behaviour.word_of_mouth]",
+            "s.yaml:3:10: behaviour.word_of_mouth: a behaviour parameter cannot be removed",
         ),
         (
             "options: {A: {}, B: {set: {behaviour.complaints.recovery: quick}}}",
             "s.yaml:3:59: behaviour.complaints.recovery: one of 'none', 'unresolved', 'slow' or 'fast'",
         ),
         (
-            "grid: {behaviour.telling.told_bad: [3, many]}",
-            "s.yaml:3:40: behaviour.telling.told_bad: a number is",
+            "grid: {behaviour.word_of_mouth.told_bad: [3, many]}",
+            "s.yaml:3:40: behaviour.word_of_mouth.told_bad: a number is",
         ),
     ],
 )
@@ -241,7 +244,7 @@ def test_error_names_the_command_line_setting(folder: Path) -> None:
     with pytest.raises(
         InputError, match=r"--set behaviour\.telling\.told_bad=x: behaviour\.telling\.told_bad: a num"
     ):
-        load_scenario(folder / "map.yaml", changes=["behaviour.telling.told_bad=x"])
+        load_scenario(folder / "map.yaml", changes=["behaviour.word_of_mouth.told_bad=x"])
 
 
 def test_all_errors_in_a_file_are_reported_together(folder: Path) -> None:
@@ -302,7 +305,7 @@ def test_shares_must_sum_to_one(section: str, name: str) -> None:
         ("ladder.active", "at most", "ladder.enthusiast"),
         ("ladder.active", "at least", "ladder.stable"),
         ("ladder.indifferent", "at most", "ladder.stable"),
-        ("telling.bad_below", "at most", "telling.good_above"),
+        ("word_of_mouth.bad_below", "at most", "word_of_mouth.good_above"),
     ],
 )
 def test_ordering_constraints_between_parameters(path: str, word: str, limit: str) -> None:
@@ -313,13 +316,12 @@ def test_ordering_constraints_between_parameters(path: str, word: str, limit: st
         # The upper quality bound is already 1, so lower that bound instead.
         path, word, limit, bound, beyond = limit, "at least", path, 0.6, 0.599
     (line,) = behaviour_problems({"set": {path: beyond}})
-    shown = limit.replace("telling", "word_of_mouth")
     assert line.startswith(
-        f"behaviour: behaviour.{path}: the value must be {word} {shown} ({bound}), found {beyond}"
+        f"behaviour: behaviour.{path}: the value must be {word} {limit} ({bound}), found {beyond}"
     )
 
 
-@pytest.mark.parametrize("path", ["hearing.strong", "hearing.weak", "leaving.per_year"])
+@pytest.mark.parametrize("path", ["hearing.strong", "hearing.weak", "churn.annual_rate"])
 def test_shares_that_must_be_below_one(path: str) -> None:
     assert get_nested(load_behaviour({"set": {path: 0.999}}).data, path.split(".")) == 0.999
     (line,) = behaviour_problems({"set": {path: 1}})
@@ -336,15 +338,17 @@ def test_sum_error_in_a_file_points_to_its_section(folder: Path) -> None:
 
 def test_missing_parameters_are_taken_from_the_preset() -> None:
     evidence, taught = (load_preset(name).behaviour for name in ("evidence", "rules-of-thumb"))
-    assert evidence.telling.relay != taught.telling.relay or evidence.leaving.died != taught.leaving.died
-    lacking = {"behaviour": "Evidence", "telling": {"told_bad": 3}}
+    assert (
+        evidence.word_of_mouth.relay != taught.word_of_mouth.relay or evidence.churn.died != taught.churn.died
+    )
+    lacking = {"behaviour": "Evidence", "word_of_mouth": {"told_bad": 3}}
     loaded = load_behaviour(lacking)
-    assert loaded.behaviour.leaving == evidence.leaving
-    assert loaded.behaviour.telling == evidence.telling.model_copy(update={"told_bad": 3})
+    assert loaded.behaviour.churn == evidence.churn
+    assert loaded.behaviour.word_of_mouth == evidence.word_of_mouth.model_copy(update={"told_bad": 3})
     (warning,) = loaded.warnings
     assert "taken from the current preset evidence: waiting.overestimation" in warning.problem
-    named = load_behaviour({"behaviour": "Ours", "preset": "evidence", "telling": {"told_bad": 3}})
-    assert (named.behaviour.leaving, named.warnings) == (evidence.leaving, ())
+    named = load_behaviour({"behaviour": "Ours", "preset": "evidence", "word_of_mouth": {"told_bad": 3}})
+    assert (named.behaviour.churn, named.warnings) == (evidence.churn, ())
     assert behaviour_problems({"behaviour": "Ours", "preset": "evidenc"}) == [
         "behaviour: behaviour.preset: unknown preset, found evidenc, hint: did you mean evidence?"
     ]
@@ -356,8 +360,8 @@ def test_missing_parameters_are_taken_from_the_preset() -> None:
         ("evidence", True),
         ("own.yaml", True),
         ({"preset": "evidence"}, True),
-        ({"file": "own.yaml", "set": {"telling.told_bad": 3, "leaving.per_year": "unknown"}}, True),
-        (to_current_data(load_preset("evidence").data, "Behaviour"), True),
+        ({"file": "own.yaml", "set": {"word_of_mouth.told_bad": 3, "churn.annual_rate": "unknown"}}, True),
+        (load_preset("evidence").data, True),
         ("evidenc", False),
         ({"prest": "evidence"}, False),
         ({"preset": "evidenc"}, False),

@@ -67,9 +67,9 @@ def test_sampling_none_keeps_preset_values(alternatives):
 @pytest.mark.parametrize(
     "changes",
     [
-        "set: {behaviour.leaving.per_year: 0.05}\n",
-        "behaviour: {preset: evidence, set: {leaving.per_year: 0.05}}\n",
-        "behaviour: {behaviour: Own, leaving: {per_year: 0.05}}\n",
+        "set: {behaviour.churn.annual_rate: 0.05}\n",
+        "behaviour: {preset: evidence, set: {churn.annual_rate: 0.05}}\n",
+        "behaviour: {behaviour: Own, churn: {annual_rate: 0.05}}\n",
     ],
 )
 def test_entered_values_are_not_sampled(alternatives, changes):
@@ -77,11 +77,11 @@ def test_entered_values_are_not_sampled(alternatives, changes):
     entered = alternatives(changes)
     assert "leaving" not in {parameter.name for parameter in list_uncertain_parameters(entered[0])}
     moved, _ = apply_parameter_sample(entered, 0, 1, 3, "spread")
-    assert moved[0].behaviour.leaving.per_year == 0.05
+    assert moved[0].behaviour.churn.annual_rate == 0.05
 
 
 def test_preset_value_is_fixed_if_set_but_sampled_if_copied(alternatives):
-    entered = alternatives("set: {behaviour.money.acquisition: 6}\n")
+    entered = alternatives("set: {behaviour.money.acquisition_cost_ratio: 6}\n")
     copied = alternatives("behaviour: {behaviour: Own, money: {acquisition: 6.0}}\n")
     assert "acquisition" not in {parameter.name for parameter in list_uncertain_parameters(entered[0])}
     assert "acquisition" in {parameter.name for parameter in list_uncertain_parameters(copied[0])}
@@ -90,7 +90,7 @@ def test_preset_value_is_fixed_if_set_but_sampled_if_copied(alternatives):
 def test_fixing_one_parameter_leaves_other_samples_unchanged(alternatives):
     before, after = (
         draw_samples(alternatives())[5],
-        draw_samples(alternatives("set: {behaviour.leaving.per_year: 0.05}\n"))[5],
+        draw_samples(alternatives("set: {behaviour.churn.annual_rate: 0.05}\n"))[5],
     )
     assert before == after | {"leaving": before["leaving"]}
 
@@ -98,10 +98,11 @@ def test_fixing_one_parameter_leaves_other_samples_unchanged(alternatives):
 def test_map_parameters_are_sampled_only_if_assumed(alternatives):
     (one, _), sample = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")
     journey, before = one.market.banks[0].branches[0].journey, alternatives()[0].market.banks[0].branches[0]
-    assert journey.arrivals.scale == pytest.approx(sample["arrivals"])
+    assert journey.arrivals.volume_factor == pytest.approx(sample["arrivals"])
     point = next(iter(journey.touchpoints))
     ratio = (
-        journey.touchpoints[point].service.mean_min() / before.journey.touchpoints[point].service.mean_min()
+        journey.touchpoints[point].service_time.mean_min()
+        / before.journey.touchpoints[point].service_time.mean_min()
     )
     assert ratio == pytest.approx(sample["service"])
     counted = alternatives("set: {assumed: []}\n")
@@ -135,10 +136,10 @@ def test_factor_has_mean_one_if_its_range_surrounds_one(low, high, mean):
 
 def test_parameter_fixed_in_one_option_is_sampled_in_others(alternatives):
     one, other = alternatives()
-    fast = other.behaviour.model_copy(update={"known": ("money.acquisition",)})
+    fast = other.behaviour.model_copy(update={"known": ("money.acquisition_cost_ratio",)})
     moved, _ = apply_parameter_sample((one, replace(other, behaviour=fast)), 0, 1, 3, "spread")
-    assert moved[1].behaviour.money.acquisition == other.behaviour.money.acquisition
-    assert moved[0].behaviour.money.acquisition != other.behaviour.money.acquisition
+    assert moved[1].behaviour.money.acquisition_cost_ratio == other.behaviour.money.acquisition_cost_ratio
+    assert moved[0].behaviour.money.acquisition_cost_ratio != other.behaviour.money.acquisition_cost_ratio
 
 
 def test_margins_are_sampled_only_if_assumed_and_not_set(alternatives):
@@ -153,9 +154,9 @@ def test_margins_are_sampled_only_if_assumed_and_not_set(alternatives):
 @pytest.mark.parametrize(
     ("ranges", "problem"),
     [
-        ("leaving.per_year: 0.04 to 3", "leaving.per_year cannot be 3"),
-        ("leaving.per_year: 0.04", "a range is required"),
-        ("leaving.per_yeer: 0.04 to 0.08", "the path of a parameter is required"),
+        ("churn.annual_rate: 0.04 to 3", "churn.annual_rate cannot be 3"),
+        ("churn.annual_rate: 0.04", "a range is required"),
+        ("churn.per_yeer: 0.04 to 0.08", "the path of a parameter is required"),
         ("complaints.recovery: 1 to 2", "complaints.recovery cannot be 1"),
         ("map.arrivals: 0 to 1", "map.arrivals cannot be 0"),
     ],

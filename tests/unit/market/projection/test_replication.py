@@ -30,7 +30,7 @@ def baseline(**changes: Any) -> MarketOption:
 
 def initial_state(seed: int = 5, **changes: Any) -> OptionState:
     alternative = baseline(**changes)
-    timeline = Timeline.of(alternative.market, alternative.market.burn_in_months)
+    timeline = Timeline.of(alternative.market, alternative.market.warm_up_months)
     return build_initial_state(alternative, timeline, RandomStreams(seed, 0), 10.0)
 
 
@@ -73,12 +73,12 @@ def test_case_counts_once_for_gap_but_each_contact_for_history(world):
 
 def test_visit_history_is_sampled_from_an_open_month():
     closed = [str(date(2027, 1, 4) + timedelta(days=day)) for day in range(60)]
-    world = initial_state(market={"months": 6}, first_day="2027-01-04", closed=closed)
+    world = initial_state(market={"months": 6}, start_date="2027-01-04", closed=closed)
     assert world.state.memory.max() > 0
 
 
 def test_rival_with_a_map_has_its_own_visit_history():
-    careless = {"share": 0.4, "journey": changed(SMALL, {"staff.tellers.attentive": 0.0})}
+    careless = {"share": 0.4, "journey": changed(SMALL, {"staff.tellers.attentive_share": 0.0})}
     state = initial_state(market={"rivals.Rival A": careless}).state
     ours, theirs = (state.memory[1, (state.bank == bank) & (state.visits > 5)].mean() for bank in (0, 1))
     assert theirs > 2 * ours
@@ -93,7 +93,7 @@ def test_score_sample_draws_by_segment_and_estimates_harm():
 
 
 def test_calibrated_constants_are_moderate_and_keep_shares():
-    option = projected(market={"burn_in_months": 8})
+    option = projected(market={"warm_up_months": 8})
     assert 0 < np.abs(option.option_state.calibration.choice_constants).max() < 1.5
     assert (option.option_state.calibration.churn.scale[0] == 1).all()
     sizes = [option.months[-1].values["bank", name, "customers"] for name in ("ours", "Rival A", "Rival B")]
@@ -103,16 +103,16 @@ def test_calibrated_constants_are_moderate_and_keep_shares():
 def our_hazards(world: OptionState) -> np.ndarray:
     """Return our customers' mean hazard for each churn reason, without churn contagion."""
     state, usual = world.state, world.calibration.churn
-    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.leaving)
+    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.churn)
     return hazard[:, state.bank == 0].mean(axis=1)
 
 
 @pytest.mark.parametrize("tellers", [1, 2])
 def test_baseline_matches_entered_service_churn_share(tellers):
-    known = {"behaviour.leaving.for_service": 0.3}
+    known = {"behaviour.churn.for_service": 0.3}
     plan = {"staff.tellers.count": tellers}
     hazard = our_hazards(
-        projected(set=known, plan=plan, market={"burn_in_months": 6, "months": 1}).option_state
+        projected(set=known, plan=plan, market={"warm_up_months": 6, "months": 1}).option_state
     )
     assert hazard[IS_SERVICE_REASON].sum() / hazard.sum() == pytest.approx(0.3, abs=0.03)
 
@@ -126,8 +126,8 @@ def test_replacing_all_staff_with_machines_causes_churn():
 
 
 def test_preference_shares_match_entered_reputations():
-    named = {"heard": 0.4, "rivals.Rival A.heard": -0.2, "rivals.Rival B.heard": 0.0}
-    option = projected(market=named | {"burn_in_months": 12})
+    named = {"reputation": 0.4, "rivals.Rival A.reputation": -0.2, "rivals.Rival B.reputation": 0.0}
+    option = projected(market=named | {"warm_up_months": 12})
     preferred = [
         [record.values["bank", name, "preferred_fraction"] for name in ("ours", "Rival A", "Rival B")]
         for record in option.months
@@ -148,9 +148,9 @@ arrivals: {per_hour: 10}
 touchpoints:
   talk:
     stage: Apply
-    service: {constant: 1 min}
+    service_time: {constant: 1 min}
     next: [{to: again, after: {uniform: {low: 1 day, high: 6 days}}}]
-  again: {stage: Apply, service: {constant: 1 min}}
+  again: {stage: Apply, service_time: {constant: 1 min}}
 """
     lines = SCENARIO.replace("months: 2", "months: 1").splitlines()
     scenario = "\n".join(line for line in lines if "teller" not in line)

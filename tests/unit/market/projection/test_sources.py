@@ -19,7 +19,7 @@ from journeysim.report.workbook import write_workbook
 
 COUNTS = ("complaints", "public_complaints", "bad_stories", "told_bad", "good_stories", "told_good")
 SHARE = "acquired_by_word_of_mouth_fraction"
-QUICK = {"stage": "Use", "channel": "app", "service": {"constant": "1 min"}}
+QUICK = {"stage": "Use", "channel": "app", "service_time": {"constant": "1 min"}}
 DAYS = {"constant": "1 day"}
 
 
@@ -61,7 +61,7 @@ def test_parts_add_up_with_retellings_events_weights_and_changed_maps():
     }
     changes = {"branches.South.touchpoints.app": QUICK, "branches.South.needs.loan.start": "app"}
     plan = {"needs.loan.importance": 3, "segments.vip.talkativeness": 2}
-    run = simulate({"Today": {}, "App": {"set": changes}}, market, plan, first_day="2027-01-01")
+    run = simulate({"Today": {}, "App": {"set": changes}}, market, plan, start_date="2027-01-01")
     assert_parts_add_up(run)
     today, app = (by(option, "source_touchpoint", "told_bad") for option in run.options)
     assert min(today["(news)"], today["counter"], today["machine"]) > 0
@@ -92,7 +92,7 @@ def test_bad_stories_go_to_the_touchpoint_that_caused_them(rule, decision, culpr
         "queues": {"line": {}},
         "outcomes": {"granted": {"kind": "success"}, "refused": {"kind": "loss", "score": -1}},
         "touchpoints": {
-            "app": QUICK | {"queue": "line", "service": {"constant": "1 s"}},
+            "app": QUICK | {"queue": "line", "service_time": {"constant": "1 s"}},
             "apply": QUICK | {"next": [{"to": "decision"} | rule]},
             "decision": QUICK | {"next": [{"to": "leave", "outcome": "granted"}]} | decision,
         },
@@ -126,11 +126,11 @@ def test_referrals_and_good_news_raise_the_share_who_came_through_what_they_hear
     news = {"date": "2027-01-10", "story": "good", "reach": 800}
     options = {
         "Today": {},
-        "Referral": {"set": {"market.programmes.Friends": {"referral": 0.05}}},
+        "Referral": {"set": {"market.programmes.Friends": {"referral_conversion_rate": 0.05}}},
         "Win back": {"set": {"market.programmes.Call": {"win_back": 0.5, "after_months": 1}}},
         "Award": {"set": {"market.events.Award": news}},
     }
-    run = simulate(options, first_day="2027-01-01")
+    run = simulate(options, start_date="2027-01-01")
     assert_parts_add_up(run)
     today, referral, win_back, award = (by(option, "choice", "acquired") for option in run.options)
     assert today["referral"] == today["win_back"] == win_back["referral"] == 0

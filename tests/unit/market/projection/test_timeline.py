@@ -42,7 +42,7 @@ def test_add_months(day, months, found):
 @pytest.mark.parametrize("first", [date(2027, 1, 4), date(2027, 1, 31), date(2028, 2, 29)])
 @pytest.mark.parametrize("before", [0, 1, 7])
 def test_months_are_contiguous(first, before):
-    timeline = Timeline.of(small(first_day=first, months=14), before)
+    timeline = Timeline.of(small(start_date=first, months=14), before)
     assert len(timeline.months) == before + 14
     days = [day for month in timeline.months[before:] for day in month.days]
     dates = [day for _, day in days]

@@ -21,7 +21,7 @@ def simulate(programme, replication, **market):
     """Return the baseline, which has the programme, and an option that ends it."""
     scenario = town(
         {"Today": {"market.programmes.P": programme}, "Ended": {}},
-        **{"customers": 1500, "months": 12, "burn_in_months": 8, "churn_per_year": CHURN, **market},
+        **{"customers": 1500, "months": 12, "warm_up_months": 8, "churn_per_year": CHURN, **market},
     )
     options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
     return project_options(options, 0, seed=1, replication=replication, target_wait_min=10.0)
@@ -38,19 +38,19 @@ def simulate(programme, replication, **market):
     ],
 )
 def test_warm_up_includes_only_programmes_already_running(dates, active):
-    programme = Programme.model_validate({"churn": 0.5} | dates)
-    market = SimpleNamespace(first_day=date(2027, 1, 1))
+    programme = Programme.model_validate({"churn_factor": 0.5} | dates)
+    market = SimpleNamespace(start_date=date(2027, 1, 1))
     assert [is_active(programme, market, month) for month in (-12, -1, 0, 1)] == active
 
 
 @pytest.mark.parametrize(
     "programme",
     [
-        pytest.param({"churn": 0.5}, marks=pytest.mark.slow),
-        pytest.param({"churn": 0.2, "first_months": 12}, marks=pytest.mark.slow),
+        pytest.param({"churn_factor": 0.5}, marks=pytest.mark.slow),
+        pytest.param({"churn_factor": 0.2, "max_tenure_months": 12}, marks=pytest.mark.slow),
         pytest.param({"win_back": 0.5}, marks=pytest.mark.slow),
         pytest.param({"win_back": 0.5, "after_months": 9}, marks=pytest.mark.slow),
-        {"referral": 0.2},
+        {"referral_conversion_rate": 0.2},
     ],
     ids=str,
 )

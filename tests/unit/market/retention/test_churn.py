@@ -23,7 +23,7 @@ from journeysim.market.retention.churn import (
 )
 from journeysim.units import IntArray
 
-LEAVING, CHOOSING = behaviour_with().leaving, behaviour_with().choosing
+LEAVING, CHOOSING = behaviour_with().churn, behaviour_with().choosing
 STREAMS = RandomStreams(3, 0)
 STAYS = -1
 
@@ -67,9 +67,9 @@ def test_contagion_weights_friends_who_left_by_recency():
     state = make_state([0, 1, 1, 1, 0])
     state.left_bank[1:4] = [0, 0, 1]
     state.left_month[1:4] = [9, 7, 9]
-    felt = compute_contagion(state, network, 10, behaviour_with(leaving__contagion_months=2.0).leaving)
+    felt = compute_contagion(state, network, 10, behaviour_with(churn__contagion_months=2.0).churn)
     assert_allclose(felt, np.log(1.8) * np.array([1 + np.exp(-1), 0, 0, 0, 0]))
-    assert compute_contagion(state, network, 10, behaviour_with(leaving__contagion=0.0).leaving).max() == 0
+    assert compute_contagion(state, network, 10, behaviour_with(churn__contagion=0.0).churn).max() == 0
     # Contagion works in both directions of a tie.
     state.bank[3] = 0
     state.left_bank[0], state.left_month[0] = 0, 9
@@ -87,12 +87,12 @@ def test_contagion_expires():
 
 def test_hazards_by_hand():
     rules = behaviour_with(
-        leaving__died=0.12, leaving__moved=0.24, leaving__other_relationships=0.36, leaving__rival=0.48,
-        leaving__product=1.2, leaving__indifferent_staff=2.4, leaving__waiting=0.6,
-        leaving__heard=1.0, leaving__usual_heard=0.1, leaving__contagion=0.8, leaving__newcomer=2.0,
-        leaving__pull=0.5, leaving__pull_if_satisfied=2.0,
-        leaving__satisfied=0.6, leaving__usual_satisfied=0.1,
-    ).leaving  # fmt: skip
+        churn__died=0.12, churn__moved=0.24, churn__other_relationships=0.36, churn__rival=0.48,
+        churn__product=1.2, churn__indifferent_staff=2.4, churn__waiting=0.6,
+        churn__reputation=1.0, churn__usual_heard=0.1, churn__contagion=0.8, churn__newcomer=2.0,
+        churn__pull=0.5, churn__pull_if_satisfied=2.0,
+        churn__satisfaction_effect=0.6, churn__usual_satisfied=0.1,
+    ).churn  # fmt: skip
     state = make_state([0, 0, 1], satisfaction=[0.5, 0, -0.6])
     state.memory[:] = [[0.1, 0, 0], [0.2, 0, 0.5], [0.3, 0, 0]]
     state.heard[0] = [0.4, 0.1, 0]
@@ -123,8 +123,8 @@ def test_satisfaction_lowers_churn():
         state, np.zeros(2), others(state), ChurnCalibration(np.zeros(2), np.ones((2, 1))), LEAVING
     )
     content, less_so = hazard[FIRST_VOLUNTARY:].T
-    assert_allclose(content / less_so, np.exp(-LEAVING.satisfied * 0.5))
-    assert LEAVING.satisfied > 0
+    assert_allclose(content / less_so, np.exp(-LEAVING.satisfaction_effect * 0.5))
+    assert LEAVING.satisfaction_effect > 0
 
 
 def test_calibration_gives_rivals_our_churn_by_segment():
@@ -142,7 +142,7 @@ def test_calibration_gives_rivals_our_churn_by_segment():
 
 def test_calibration_matches_entered_annual_churn():
     state = make_population()
-    rules = behaviour_with(leaving__per_year=0.4).leaving
+    rules = behaviour_with(churn__annual_rate=0.4).churn
     nobody = np.zeros(state.people)
     usual = calibrate_churn(state, nobody, others(state), rules, 2)
     lost = ChurnProbabilities.from_hazards(compute_hazards(state, nobody, others(state), usual, rules))
@@ -156,7 +156,7 @@ def test_calibration_matches_entered_service_churn_share(per_year):
     ours = state.bank == 0
 
     def reasons(for_service):
-        rules = behaviour_with(leaving__per_year=per_year, leaving__for_service=for_service).leaving
+        rules = behaviour_with(churn__annual_rate=per_year, churn__for_service=for_service).churn
         usual = calibrate_churn(state, nobody, others(state), rules, 2)
         return compute_hazards(state, nobody, others(state), usual, rules)[:, ours].mean(axis=1)
 
@@ -220,7 +220,7 @@ def test_involuntary_churn_is_independent_of_other_hazards():
 
 def test_no_voluntary_churn_without_rivals():
     state = make_state([0] * 20_000, banks=1, satisfaction=-1.0, memory=1.0)
-    rules = behaviour_with(leaving__died=0.2, leaving__moved=0.2).leaving
+    rules = behaviour_with(churn__died=0.2, churn__moved=0.2).churn
     usual = ChurnCalibration(np.zeros(1), np.ones((1, 1)))
     assert set(np.unique(sample_churn_reasons(state, usual, rules=rules))) == {STAYS, 0, 1}
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, rules)

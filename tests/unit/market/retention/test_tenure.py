@@ -46,14 +46,14 @@ def test_a_base_of_constant_size_keeps_the_entered_churn(churn, spread, involunt
 
 def test_older_behaviour_without_spread_loads_without_warning():
     data = load_behaviour().data
-    leaving = {key: value for key, value in data["leaving"].items() if key != "spread"}
+    leaving = {key: value for key, value in data["churn"].items() if key != "heterogeneity"}
     loaded = load_behaviour(
-        {key: value for key, value in data.items() if key != "preset"} | {"leaving": leaving}
+        {key: value for key, value in data.items() if key != "preset"} | {"churn": leaving}
     )
-    assert (loaded.behaviour.leaving.spread, loaded.warnings) == ("unknown", ())
+    assert (loaded.behaviour.churn.heterogeneity, loaded.warnings) == ("unknown", ())
 
 
 @pytest.mark.parametrize("spread", [-1, 4, "wide"])
 def test_invalid_spreads_are_rejected(spread):
-    with pytest.raises(InputError, match="spread"):
-        load_behaviour({"set": {"leaving.spread": spread}})
+    with pytest.raises(InputError, match="heterogeneity"):
+        load_behaviour({"set": {"churn.heterogeneity": spread}})

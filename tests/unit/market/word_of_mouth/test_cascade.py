@@ -218,7 +218,7 @@ def test_recipients_are_independent_of_other_options():
     others: list[Any] = []
     for added in (0.0, 0.1, 0.1, -0.2):
         visits = make_visits(list(range(people)), np.clip(score + added, -1, 1).tolist())
-        month_stories = sample_stories(visits, rules.telling, STREAMS)
+        month_stories = sample_stories(visits, rules.word_of_mouth, STREAMS)
         reaction = np.where(visits.score < -0.95, VisitReaction.GOES_PUBLIC, VisitReaction.CONTENT)
         alone = simulate_cascade(month_stories, visits, reaction, network, rules, STREAMS)
         beside = simulate_cascade(month_stories, visits, reaction, network, rules, STREAMS, others)

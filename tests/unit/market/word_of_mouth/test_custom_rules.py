@@ -12,7 +12,7 @@ from journeysim import Exposures, MarketRules
 from journeysim.errors import JourneySimError, RuleError
 from journeysim.market.word_of_mouth import CascadeModel
 
-TWINS = {"Today": {}, "Twin": {"behaviour.money.discount": 0.2}}
+TWINS = {"Today": {}, "Twin": {"behaviour.money.discount_rate": 0.2}}
 
 
 class Sceptics(MarketRules):
@@ -46,7 +46,7 @@ def value(run, metric, option="Today", **where):
     ],
 )
 def test_rules_that_restate_the_built_in_ones_change_nothing(name, rule):
-    scenario = town(settings={"worlds": "spread"})
+    scenario = town(settings={"parameter_sampling": "spread"})
     assert_frame_equal(
         simulate(scenario, rules=with_rule(name, rule)).metrics, simulate(scenario).metrics, check_exact=True
     )
@@ -61,7 +61,7 @@ def test_options_share_random_numbers_and_have_their_own_memory():
 
 @pytest.mark.parametrize("hazard", [0, 1e-5, 0.3, 2])
 def test_a_custom_hazard_is_neither_rescaled_nor_bounded(hazard):
-    changes = {"behaviour.leaving.died": 0, "behaviour.leaving.moved": 0, "behaviour.leaving.per_year": 0.1}
+    changes = {"behaviour.churn.died": 0, "behaviour.churn.moved": 0, "behaviour.churn.annual_rate": 0.1}
     run = simulate(town(settings={"set": changes}), rules=with_rule("churn_hazard", lambda _: hazard))
     assert 1 - value(run, "retained_fraction") == pytest.approx(
         -np.expm1(-hazard * 3 / 12), rel=1e-3, abs=1e-12

@@ -61,7 +61,10 @@ def make_month(network, senders, audience, *, sign=-1, bank=0, number=0, **chang
 )
 def test_python_cascade_equals_the_compiled_one(network, relay):
     month = make_month(
-        network, [0, 3, 3, 8, 5], np.array([2, 0, 7, 70, 1]), behaviour=behaviour_with(telling__relay=relay)
+        network,
+        [0, 3, 3, 8, 5],
+        np.array([2, 0, 7, 70, 1]),
+        behaviour=behaviour_with(word_of_mouth__relay=relay),
     )
     expected = sorted(run_reference_cascade(month.stories, network, relay, STREAMS))
     traced, quick = CascadeModel().spread(replace(month, trace=True)), CascadeModel().spread(month)
@@ -133,7 +136,9 @@ def test_well_mixed_has_the_volume_of_the_cascade_and_ignores_ties():
 def test_stronger_experiences_are_told_more_often(intensity, shares):
     size = 8000
     visits = make_visits(list(range(5 * size)), np.repeat([-1, -0.3, 0.1, 0.5, 0.8], size).tolist())
-    stories = sample_stories(visits, behaviour_with(telling__intensity=intensity).telling, STREAMS)
+    stories = sample_stories(
+        visits, behaviour_with(word_of_mouth__intensity=intensity).word_of_mouth, STREAMS
+    )
     assert np.bincount(stories.visit // size, minlength=5) / size == pytest.approx(shares, abs=0.02)
 
 
@@ -142,7 +147,7 @@ def test_strong_ties_weigh_more_in_contagion_with_the_same_mean(ratio, weights):
     network = build_network(4, [0, 0, 0], [1, 2, 3], np.array([True, False, False]))
     state = make_state([1, 0, 0, 0])
     state.left_bank[0], state.left_month[0] = 0, 4
-    felt = compute_contagion(state, network, 5, behaviour_with(leaving__contagion_strong=ratio).leaving)
+    felt = compute_contagion(state, network, 5, behaviour_with(churn__contagion_strong=ratio).churn)
     assert felt[1:] == pytest.approx(np.log(1.8) * np.array(weights))
 
 

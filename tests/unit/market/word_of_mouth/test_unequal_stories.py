@@ -15,7 +15,9 @@ from journeysim.market.word_of_mouth import sample_stories
 
 pytestmark = pytest.mark.usefixtures("without_long_horizon")
 STREAMS = RandomStreams(7, 3)
-RULES = behaviour_with(telling__probability=0.25, telling__intensity=0, telling__told_bad=9).telling
+RULES = behaviour_with(
+    word_of_mouth__probability=0.25, word_of_mouth__intensity=0, word_of_mouth__told_bad=9
+).word_of_mouth
 SIZE = 40_000
 VISITS = make_visits(list(range(SIZE)), [-0.5] * SIZE)
 

@@ -26,7 +26,7 @@ def run():
 @pytest.fixture
 def source(name, run):
     if name == "tornado":
-        return search.sensitivity(BRANCH, "wait_mean_min", vary=["arrivals.scale"], replications=2)
+        return search.sensitivity(BRANCH, "wait_mean_min", vary=["arrivals.volume_factor"], replications=2)
     return run
 
 

@@ -48,7 +48,8 @@ def largest_size(printed: Path) -> float:
 def test_page_breaks_do_not_split_rows_or_strand_headings(chromium, tmp_path: Path) -> None:
     names = [NAME.format(number) for number in range(30)]
     options = "".join(
-        f"  {name}: {{set: {{arrivals.scale: 1.{number:02d}}}}}\n" for number, name in enumerate(names)
+        f"  {name}: {{set: {{arrivals.volume_factor: 1.{number:02d}}}}}\n"
+        for number, name in enumerate(names)
     )
     scenario = small_scenario(f"days: 1\nreplications: 2\noptions:\n{options}")
     found = run(parse_scenario(scenario, "s.yaml"), jobs=1)
@@ -76,7 +77,7 @@ def long_journey(names: tuple[str, ...]) -> Journey:
     points = [f"{number} {names[number % len(names)]}" for number in range(10)]
     service = {"constant": "1 min"}
     touchpoints = {
-        name: {"stage": f"{name[0]} {names[-1]}", "service": service, "next": [{"to": following}]}
+        name: {"stage": f"{name[0]} {names[-1]}", "service_time": service, "next": [{"to": following}]}
         for name, following in zip(points, [*points[1:], "leave"], strict=True)
     }
     touchpoints[points[8]]["queue"] = "line"

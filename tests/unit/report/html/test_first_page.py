@@ -262,7 +262,7 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
         ),
         (
             32,
-            "leaving",
+            "churn",
             "enter it as behaviour.churn.annual_rate under set in the scenario.",
         ),
         (
@@ -362,8 +362,8 @@ def test_a_temporary_change_shows_its_total_cost(tmp_path):
         """\
 scenario: Help
 journey: city-branch
-first_day: 2027-01-04
-set: {arrivals.scale: 0.1, staff.tellers.count: 1, staff.tellers.cost_per_hour: 50}
+start_date: 2027-01-04
+set: {arrivals.volume_factor: 0.1, staff.tellers.count: 1, staff.tellers.cost_per_hour: 50}
 market: {months: 2, customers: 1200}
 options:
   Today: {}

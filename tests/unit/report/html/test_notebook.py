@@ -155,7 +155,7 @@ def test_what_if_matches_the_equivalent_scenario_file(run):
 def test_what_if_accepts_native_python_values(tmp_path):
     (tmp_path / "map.yaml").write_text(SMALL_MAP)
     scenario = journeysim.what_if(
-        str(tmp_path / "map.yaml"), {"Cafe\u0301": {}}, first_day=date(2027, 3, 1), days=np.int64(2)
+        str(tmp_path / "map.yaml"), {"Cafe\u0301": {}}, start_date=date(2027, 3, 1), days=np.int64(2)
     )
     assert scenario.options[0].name == "Caf\u00e9"  # normalised, as in the saved run
     assert [day.date for day in scenario.options[0].days] == [date(2027, 3, 1), date(2027, 3, 2)]

@@ -329,7 +329,7 @@ def luminance(colour: str) -> float:
 
 
 def test_text_contrast_is_sufficient_in_every_theme() -> None:
-    style = resources.files("journeysim.report").joinpath("report.css").read_text(encoding="utf-8")
+    style = resources.files("journeysim.report.html").joinpath("report.css").read_text(encoding="utf-8")
     for name, tone in TONES.items():
         style = style.replace(f"var(--{name})", tone.colour)
         style = style.replace(f"var(--{name}-on-dark)", tone.colour_on_dark)

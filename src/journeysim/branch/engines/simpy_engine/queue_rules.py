@@ -379,7 +379,7 @@ class QueueRulesDay(BranchDay):
     def count_ahead(self, visit: VisitState, queue: QueueState) -> int:
         """Count the waiting customers who would be called before a customer who joins a queue now."""
         line = self.lines[queue.number]
-        if not (calls := line.rules.calls):
+        if not (calls := line.rules.call_ratio):
             return super().count_ahead(visit, queue)
         own = self.get_turn(visit, line)
         waiting = Counter(ticket.turn for ticket in line.tickets if not ticket.is_no_show)
@@ -396,7 +396,7 @@ class QueueRulesDay(BranchDay):
         if not group.is_serving(queue):
             from_wait = self.server_rules[group.number].from_wait[queue.number]
             tickets = [each for each in tickets if not each.is_no_show and self.now - each.since >= from_wait]
-        if not (calls := line.rules.calls):
+        if not (calls := line.rules.call_ratio):
             return next(iter(tickets), None)
         due = line.turn + (line.calls_in_turn >= calls[line.turn])
         return min(tickets, key=lambda ticket: (ticket.turn - due) % len(calls), default=None)
