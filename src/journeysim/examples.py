@@ -10,6 +10,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import NoReturn
 
+DEFAULT_MAP = "city-branch"
+"""The example that the web pages show if the user names no map."""
 EXAMPLE_KINDS = ("scenarios", "journeys", "lessons")
 """The folders whose files can be referred to by name alone."""
 

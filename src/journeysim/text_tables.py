@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+import textwrap
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -155,3 +156,8 @@ def _format_row(cells: Sequence[str], widths: Sequence[int]) -> str:
 def measure_display_width(text: str) -> int:
     """Return the width of text in columns, counting East Asian wide characters as 2."""
     return cell_len(text)
+
+
+def wrap_heading(name: str, width: int) -> str:
+    """Break a name into lines that fit above a column, at spaces where possible."""
+    return textwrap.fill(name, width // 2 if cell_len(name) > len(name) else width)

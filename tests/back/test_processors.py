@@ -17,11 +17,11 @@ OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.C
 
 def compute_metrics():
     """Return the metrics of markets that use every calibration of the warm-up."""
-    spread = {"set": {"behaviour.leaving.spread": 2.5, "behaviour.leaving.per_year": 0.16}}
+    spread = {"set": {"behaviour.churn.heterogeneity": 2.5, "behaviour.churn.annual_rate": 0.16}}
     scenarios = (
         town(OPTIONS, settings=spread),
-        town(OPTIONS, settings={"worlds": "spread"}, churn_per_year={"young": 0.3}),
-        town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, burn_in_months=6),
+        town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3}),
+        town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6),
     )
     return [value for scenario in scenarios for value in simulate(scenario).metrics["value"]]
 

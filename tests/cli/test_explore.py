@@ -13,8 +13,8 @@ from tests.support.commands import journeysim
 from tests.support.pages.explore_page import NO_MARKET_MAP, TINY_MAP
 from tests.support.pages.small_lesson import SMALL_LESSON
 
-from journeysim.cli.commands.explore import prepare_linked_page
 from journeysim.pages.server import PageServer
+from journeysim.teach.linked_page import prepare_linked_page
 
 
 def read_page_data(html):

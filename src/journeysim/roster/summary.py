@@ -8,7 +8,8 @@ from datetime import timedelta
 from pathlib import Path
 
 from journeysim.answer import Terms, list_map_warnings, phrase_findings
-from journeysim.answer.recommendation import for_a_year, format_horizon
+from journeysim.answer.recommendation import for_a_year
+from journeysim.answer.remarks import format_horizon
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
 from journeysim.errors import format_report_hint
 from journeysim.journey import (

@@ -9,6 +9,7 @@
   year, and the question about that effect.
 - ``lunch`` and ``lunch_days``: the game "Who eats at noon?", and the days on which it is played.
 - ``lesson_page`` and ``page/``: the page's data, and its HTML, CSS and JavaScript.
+- ``linked_page``: the what-if page to which it links.
 
 Everything that moves on the page comes from a simulation. The page is designed for the back row of a room,
 which sees it at about 320 × 180 pixels: satisfied customers leave no mark, and only absent staff and lost

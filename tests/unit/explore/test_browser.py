@@ -447,7 +447,7 @@ def test_offline_page_combines_the_first_slider_with_one_other(
     assert [url for url in page.asked if not url.startswith(("data:", "blob:"))] == [file.as_uri()]
 
 
-def test_served_lesson_links_to_the_what_if_page(opened, file, tmp_path):
+def test_served_lesson_links_to_the_what_if_page(opened, tmp_path):
     html = LessonPage([small_lesson()]).build_document().render_html()
     with PageServer(html, what_if=LivePage(lambda: create_explorer(tmp_path, NO_MARKET_MAP), "zh")) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -458,6 +458,7 @@ def test_served_lesson_links_to_the_what_if_page(opened, file, tmp_path):
         wait_until_final(popup.value)
         assert popup.value.locator("h2").first.inner_text() == "They wait", "the lesson's language is kept"
         server.shutdown()
-    saved = opened(file)
+    (file := tmp_path / "lesson.html").write_text(html, encoding="utf-8")
+    saved = opened(file.as_uri())
     saved.locator("#more").click()
     assert saved.get_by_role("link").count() == 0

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import math
-import textwrap
 from collections.abc import Iterator
 from typing import NamedTuple
-from unicodedata import east_asian_width
 
 import polars as pl
 
@@ -130,11 +128,6 @@ def _list_comparison_rows(card: Scorecard) -> Iterator[tuple[str, MetricKey, Met
     elif card.has_outcomes:
         columns = [column for column in columns if column.metric not in _MINOR_BESIDE_CASES]
     yield from map(build_row, adapt_to_cost_period(card, columns))
-
-
-def _wrap_heading(name: str) -> str:
-    is_wide = any(east_asian_width(character) in "WF" for character in name)
-    return textwrap.fill(name, _HEADING_WIDTH // 2 if is_wide else _HEADING_WIDTH)
 
 
 class _Change(NamedTuple):

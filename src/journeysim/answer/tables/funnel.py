@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import textwrap
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
-from unicodedata import east_asian_width
 
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.results import OptionResult
@@ -162,9 +160,3 @@ def _format_cases(cases: float) -> str:
 def _format_share(share: float) -> str:
     text = f"{share:.0%}"
     return "<1%" if text == "0%" else text
-
-
-def _wrap_heading(name: str) -> str:
-    """Break an option's name into lines that fit above its column, at spaces where possible."""
-    is_wide = any(east_asian_width(character) in "WF" for character in name)
-    return textwrap.fill(name, _HEADING_WIDTH // 2 if is_wide else _HEADING_WIDTH)

@@ -41,6 +41,7 @@ from journeysim.answer.remarks import (
     SIGNIFICANCE_NOTE,
     UNADJUSTED_NOTE,
     describe_option_costs,
+    format_horizon,
     has_assumed_rivals,
 )
 from journeysim.answer.tables.breakdowns import (
@@ -58,7 +59,7 @@ from journeysim.answer.tables.breakdowns import (
     Breakdown,
     Part,
 )
-from journeysim.language import _, get_language, gettext_noop, translate_name, translate_plural
+from journeysim.language import _, get_language, gettext_noop, translate_name
 from journeysim.market.parameters.survey import NEW_CUSTOMERS
 from journeysim.scenario import DEFAULT_RIVALS
 from journeysim.statistics import Estimate
@@ -305,7 +306,7 @@ def build_breakdown_tables(
         for column in breakdown.columns
         if has_values_to_show(column, {str(row): found for row, (*_row, found) in enumerate(rows)})
     }
-    caption = _(breakdown.caption).format(months=_format_horizon(run))
+    caption = _(breakdown.caption).format(months=format_horizon(run.scenario))
     if len(options) == 1:
         caption = _("{table}, {option}").format(table=caption, option=options[0].name)
     currency = run.scenario.baseline_option.journey.currency
@@ -340,12 +341,6 @@ def _format_part_cells(
 
 def _add_notes(tables: Sequence[DataTable], *notes: str) -> list[DataTable]:
     return [replace(table, notes=(*table.notes, *notes)) for table in tables]
-
-
-def _format_horizon(run: ComparedRun) -> str:
-    market = run.scenario.baseline_option.market
-    months = 0 if market is None else market.months
-    return translate_plural("{n} month", "{n} months", months).format(n=months)
 
 
 def build_detail_tables(run: ComparedRun) -> list[DataTable]:
@@ -421,7 +416,7 @@ def build_churn_tables(run: ComparedRun) -> list[DataTable]:
     """
     options, caption = (
         run.options,
-        _("Customers lost over {months}, by reason").format(months=_format_horizon(run)),
+        _("Customers lost over {months}, by reason").format(months=format_horizon(run.scenario)),
     )
     parts = [{name: part[LOST.metric] for name, part in option.by("reason").items()} for option in options]
     names = list(dict.fromkeys(name for each in parts for name in each))
@@ -465,7 +460,7 @@ def build_source_tables(run: ComparedRun, options: Options = None) -> list[DataT
 def build_word_of_mouth_tables(run: ComparedRun) -> list[DataTable]:
     """Build the table of complaints, and of the people who hear good and bad stories."""
     options = run.options
-    caption = _("Complaints and word of mouth over {months}").format(months=_format_horizon(run))
+    caption = _("Complaints and word of mouth over {months}").format(months=format_horizon(run.scenario))
     kinds = list(options[0].by("complaint"))
     columns = [
         MetricColumn(kind, _COMPLAINT_HEADINGS.get(kind, _format_part_heading(kind))) for kind in kinds

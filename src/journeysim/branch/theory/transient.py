@@ -25,6 +25,7 @@ from journeysim.branch.theory.offered_load import (
     require_non_negative,
     require_positive,
 )
+from journeysim.statistics import divide_or_nan
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 _TERMS_PER_BLOCK = 16
@@ -391,13 +392,13 @@ class _PeriodSums:
     def to_arrival_waits(self) -> ArrivalWaits:
         return ArrivalWaits(
             arrivals_mean=self.arrivals,
-            rejected_fraction=_divide_or_nan(max(0.0, self.arrivals - self.joined), self.arrivals),
-            waited_fraction=_divide_or_nan(self.waited, self.joined),
-            reneged_fraction=_divide_or_nan(max(0.0, self.joined - self.served), self.arrivals),
-            wait_mean_min=_divide_or_nan(self.wait_min, self.joined),
-            wait_served_mean_min=_divide_or_nan(self.wait_served_min, self.served),
+            rejected_fraction=divide_or_nan(max(0.0, self.arrivals - self.joined), self.arrivals),
+            waited_fraction=divide_or_nan(self.waited, self.joined),
+            reneged_fraction=divide_or_nan(max(0.0, self.joined - self.served), self.arrivals),
+            wait_mean_min=divide_or_nan(self.wait_min, self.joined),
+            wait_served_mean_min=divide_or_nan(self.wait_served_min, self.served),
             queue_length_mean=self.queue_min / self.minutes,
-            utilisation=_divide_or_nan(self.busy_rostered_min, self.rostered_min),
+            utilisation=divide_or_nan(self.busy_rostered_min, self.rostered_min),
         )
 
 
@@ -628,7 +629,3 @@ def _empty_probability(
             idle = np.maximum(0.0, 1.0 - count * service_mean_min / minutes)
         probabilities = probabilities + weight * idle
     return probabilities
-
-
-def _divide_or_nan(numerator: float, denominator: float) -> float:
-    return numerator / denominator if denominator > 0.0 else math.nan

@@ -9,14 +9,11 @@ import typer
 
 from journeysim.cli.commands.runs import LanguageOption, PageFileOption
 from journeysim.cli.guard import choose_language, format_warnings, print_stderr
+from journeysim.examples import DEFAULT_MAP
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
 
 if TYPE_CHECKING:
     from journeysim.explore import Explorer
-    from journeysim.explore.live import LivePage
-
-DEFAULT_MAP = "city-branch"
-"""The example that the what-if page shows if the user names no file."""
 
 
 def explore(
@@ -87,27 +84,6 @@ def explore(
             else:
                 page = LivePage(lambda: explorer, language)
                 serve_in_browser(bind_server(lambda port: PageServer(None, port, what_if=page)))
-
-
-def prepare_linked_page(what: Path | None, language: Language) -> LivePage:
-    """Prepare the interactive what-if web page that is linked from the training lessons.
-
-    Nothing is loaded or simulated yet.
-
-    The page shows the journey map or scenario ``what``. For a lesson or no file, it shows the city branch.
-    """
-    from journeysim.explore.live import LivePage
-    from journeysim.teach import is_lesson
-
-    def create_explorer() -> Explorer:
-        from journeysim.examples import resolve_file
-        from journeysim.explore import Explorer
-        from journeysim.journey import read_leniently
-
-        file = what and resolve_file(what, "lessons")
-        return Explorer(DEFAULT_MAP if file is None or is_lesson(read_leniently(file)[0]) else file)
-
-    return LivePage(create_explorer, language)
 
 
 def _write_page(explorer: Explorer, file: Path, language: Language | None) -> None:

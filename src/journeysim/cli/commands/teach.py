@@ -13,6 +13,7 @@ import typer
 
 from journeysim.cli.commands.runs import LanguageOption, PageFileOption
 from journeysim.cli.guard import print_stdout
+from journeysim.examples import DEFAULT_MAP
 from journeysim.language import (
     _,
     detect_system_language,
@@ -23,8 +24,6 @@ from journeysim.language import (
 if TYPE_CHECKING:
     from journeysim.running import Progress
     from journeysim.teach import Lesson, LessonPage, ProgressFactory
-
-_DEFAULT_MAP = Path("city-branch")
 
 
 def teach(
@@ -66,7 +65,7 @@ def teach(
             return bars.enter_context(progress_bar(title, unit=unit)).replications
 
         notes: list[str] = []
-        path = what or (_DEFAULT_MAP if settings else FIRST_LESSON)
+        path = what or (Path(DEFAULT_MAP) if settings else FIRST_LESSON)
         lessons = load_lessons(path, lang, start_progress, settings=settings or (), report=notes.append)
         with use_language(lessons[0].file.language):
             bars.close()
@@ -118,10 +117,10 @@ def _open_page(
 
     The lunch game is built first, so that the audience can play while the other lessons are simulated.
     """
-    from journeysim.cli.commands.explore import prepare_linked_page
     from journeysim.cli.web_pages import bind_server, serve_in_browser
     from journeysim.pages.server import PageServer
     from journeysim.teach import LessonPage, add_translations, ignore_progress
+    from journeysim.teach.linked_page import prepare_linked_page
 
     with bars:
         page = LessonPage([*add_translations(lessons)], start_progress)

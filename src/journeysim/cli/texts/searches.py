@@ -30,7 +30,7 @@ from journeysim.answer import (
     warn_few_replications,
 )
 from journeysim.answer.decision.assessment import find_payoff
-from journeysim.answer.recommendation import format_horizon
+from journeysim.answer.remarks import format_horizon
 from journeysim.errors import format_report_hint
 from journeysim.journey import to_current_path
 from journeysim.language import (

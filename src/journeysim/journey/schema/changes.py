@@ -24,6 +24,7 @@ from journeysim.journey.yaml.reader import (
     FilePosition,
     Loc,
     adopt_names,
+    get_entries,
     get_nested,
     parse_document,
 )
@@ -44,7 +45,7 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
     """
     patches = {
         path: Patch(path, value, None, document, (*loc, "set", path))
-        for path, value in _get_entries(document, (*loc, "set")).items()
+        for path, value in get_entries(document.data, *loc, "set").items()
     }
     problems = []
     for path, amount, at in _iter_amounts(document, (*loc, "add")):
@@ -61,14 +62,9 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
     return list(patches.values())
 
 
-def _get_entries(document: Document, loc: Loc) -> dict[str, Any]:
-    entries = get_nested(document.data, loc)
-    return entries if isinstance(entries, dict) else {}
-
-
 def _iter_amounts(document: Document, loc: Loc, prefix: str = "") -> Iterator[tuple[str, Any, Loc]]:
     """Yield the path, value and location of each amount, including those in nested mappings."""
-    for key, amount in _get_entries(document, loc).items():
+    for key, amount in get_entries(document.data, *loc).items():
         path = f"{prefix}.{join_path(str(key))}" if prefix else key
         if isinstance(amount, dict):
             yield from _iter_amounts(document, (*loc, key), path)

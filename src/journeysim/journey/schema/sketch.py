@@ -22,7 +22,7 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import find_model
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS, ROUTING_KEYS, RoutingRule
-from journeysim.journey.yaml.reader import Document, Implied, Loc, NodePosition, get_nested
+from journeysim.journey.yaml.reader import Document, Implied, Loc, NodePosition, get_entries, get_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 
 DEFAULT_HOURS = {"mon-fri": "09:00-17:00"}
@@ -85,7 +85,7 @@ def to_short_map(document: Document) -> Document:
 def _undo(document: Document, kept: set[Loc]) -> Any:
     data = document.data
     for loc, implied in reversed(list(document.implied.items())):
-        has_shifts = implied.default == "count" and len(_ROSTER_KEYS & {*_get_entries(data, loc[:-1])}) > 1
+        has_shifts = implied.default == "count" and len(_ROSTER_KEYS & {*get_entries(data, *loc[:-1])}) > 1
         has_new_hours = implied.default == "even" and implied.value != {
             "per_hour": _convert_rate(implied.written, get_nested(document.data, ("hours",)))
         }
@@ -105,11 +105,6 @@ def _with_value(data: Any, loc: Loc, value: Any) -> Any:
     return changed
 
 
-def _get_entries(data: Any, loc: Loc) -> dict[str, Any]:
-    entries = get_nested(data, loc)
-    return entries if isinstance(entries, dict) else {}
-
-
 def _as_list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [] if value is None else [value]
 
@@ -122,8 +117,8 @@ def _list_names(value: Any) -> list[str]:
 
 def _is_in_written_order(data: Any) -> bool:
     """Return whether a map has neither needs nor any routing."""
-    steps = _get_entries(data, ("touchpoints",))
-    keys = {key for name in steps for key in _get_entries(steps, (name,))}
+    steps = get_entries(data, "touchpoints")
+    keys = {key for name in steps for key in get_entries(steps, name)}
     return get_nested(data, ("needs",)) is None and keys.isdisjoint((*ROUTING_KEYS, "in_parallel"))
 
 
@@ -184,7 +179,7 @@ class _Completer:
         return get_nested(self._data, loc)
 
     def _list_entries(self, section: str) -> list[tuple[str, dict[str, Any]]]:
-        return [each for each in _get_entries(self._data, (section,)).items() if isinstance(each[1], dict)]
+        return [each for each in get_entries(self._data, section).items() if isinstance(each[1], dict)]
 
     def _put(self, loc: Loc, value: Any, default: str = "", cause: Loc = ()) -> None:
         """Set a value. Its errors point to ``cause``, and ``default`` is its kind in `DEFAULT_TEXTS`."""
@@ -219,7 +214,7 @@ class _Completer:
             set(names := [*filter(lambda name: isinstance(name, str), steps)])
         ) == len(steps):
             self._put(("touchpoints",), {name: {} for name in names})
-        for name, step in _get_entries(self._data, ("touchpoints",)).items():
+        for name, step in get_entries(self._data, "touchpoints").items():
             if (
                 isinstance(step, str)
                 and not is_duration(step)
@@ -229,7 +224,7 @@ class _Completer:
                 self._wrap(("touchpoints", name), "action")
 
     def chain_steps(self) -> None:
-        names = list(_get_entries(self._data, ("touchpoints",)))
+        names = list(get_entries(self._data, "touchpoints"))
         for name, following in pairwise(names):
             self._assume(("touchpoints", name, "next"), [{"to": following}], "order")
 
@@ -255,7 +250,7 @@ class _Completer:
         if isinstance(rate := self._get("arrivals"), str) and re.match(ARRIVAL_RATE, rate):
             default = "even" if _DAILY.search(rate) else ""
             self._put(("arrivals",), {"per_hour": _convert_rate(rate, self._get("hours"))}, default)
-        for name, group in _get_entries(self._data, ("staff",)).items():
+        for name, group in get_entries(self._data, "staff").items():
             if isinstance(group, int | float):
                 self._wrap(("staff", name), "count")
         for name, _ in self._list_entries("touchpoints"):
@@ -330,12 +325,12 @@ class _Completer:
                 self._assume((section, name, "share"), 1)
                 if self._get("touchpoints", name) is None and self._get("staff", name) is None:
                     self._assume(("labels", "zh", "names", name), chinese)
-            elif len(names := _get_entries(self._data, (section,))) == 1 and not has_file:
+            elif len(names := get_entries(self._data, section)) == 1 and not has_file:
                 self._assume((section, *names, "share"), 1)
         for name, _ in self._list_entries("segments"):
             self._pass_on_patience((), ("segments", name))
             if type(margin := self._get("margin_per_year")) in (int, float):
                 self._assume(("segments", name, "margin_per_year"), margin, cause=("margin_per_year",))
-        first = next(iter(_get_entries(self._data, ("touchpoints",))), "")
+        first = next(iter(get_entries(self._data, "touchpoints")), "")
         for name, _ in self._list_entries("needs"):
             self._assume(("needs", name, "start"), first, "" if ("needs", name) in self._implied else "start")

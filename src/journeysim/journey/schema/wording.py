@@ -12,7 +12,7 @@ from pydantic import AfterValidator, Field, Strict
 
 from journeysim.errors import Problem, find_closest_name
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS
-from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested
+from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import (
     Name,
     StrictModel,
@@ -117,21 +117,15 @@ _NAMED_SECTIONS = (
 )
 
 
-def _get_entries(data: Any, key: str) -> dict[str, Any]:
-    """Return the mapping under a key of unvalidated YAML data, or an empty one."""
-    entries = get_nested(data, (key,))
-    return entries if isinstance(entries, dict) else {}
-
-
 def collect_map_texts(data: Any) -> Originals:
     """Return the texts in a journey map that users can replace with their own display labels.
 
     These are the names and actions in the map's YAML data.
     """
-    points, title = _get_entries(data, "touchpoints"), get_nested(data, ("journey",))
+    points, title = get_entries(data, "touchpoints"), get_nested(data, ("journey",))
     names = [
         title,
-        *(name for section in _NAMED_SECTIONS for name in _get_entries(data, section)),
+        *(name for section in _NAMED_SECTIONS for name in get_entries(data, section)),
         *(
             get_nested(point, (key,))
             for point in points.values()
@@ -139,8 +133,8 @@ def collect_map_texts(data: Any) -> Originals:
         ),
         *(
             name
-            for group in _get_entries(data, "staff").values()
-            for name in (*_get_entries(group, "shifts"), *_get_entries(group, "people"))
+            for group in get_entries(data, "staff").values()
+            for name in (*get_entries(group, "shifts"), *get_entries(group, "people"))
         ),
     ]
     actions = {name: get_nested(point, ("action",)) for name, point in points.items()}
@@ -169,9 +163,9 @@ def match_labels(labels: Labels | None, originals: Originals, description: str) 
 
 def _iter_labels(data: Any) -> Iterator[tuple[str, str, str]]:
     """Yield (language, section, name) for each display label in unvalidated YAML data."""
-    for language, sections in _get_entries(data, "labels").items():
+    for language, sections in get_entries(data, "labels").items():
         for section in _UNUSED_LABEL_PROBLEMS:
-            yield from ((language, section, name) for name in _get_entries(sections, section))
+            yield from ((language, section, name) for name in get_entries(sections, section))
 
 
 _UNUSED_LABEL_PROBLEMS = {
@@ -205,7 +199,7 @@ def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[
 
 def drop_outdated_labels(before: Document, after: Document) -> Document:
     """Remove the display labels that are out of date after a journey map has changed."""
-    if not _get_entries(after.data, "labels"):
+    if not get_entries(after.data, "labels"):
         return after
     old, new = collect_map_texts(before.data), collect_map_texts(after.data)
     outdated: list[Loc] = [

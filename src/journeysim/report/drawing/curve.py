@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from journeysim.experience import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.report.drawing.shapes import (
     TEXT_COLOURS,
     Align,
@@ -44,13 +43,6 @@ _FACES = {  # colour, colour of the features, first corner and step in degrees, 
     Mood.BAD: ("#F2981F", INK, 45, 90, 1.27, -1.0),
     Mood.GAVE_UP: (WORSE.colour, WHITE, 0, 90, 1.25, -1.0),
 }
-
-
-def classify_mood(score: float) -> Mood:
-    """Return the mood of a score, by the thresholds for satisfied and very satisfied visits."""
-    if score < SATISFIED_THRESHOLD:
-        return Mood.BAD
-    return Mood.GOOD if score >= PROMOTER_THRESHOLD else Mood.FAIR
 
 
 def _classify_mean(score: float) -> Mood:

@@ -35,7 +35,7 @@ from journeysim.journey import Distribution, Journey, RosterFile, format_span, i
 from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
-from journeysim.text_tables import DataTable
+from journeysim.text_tables import DataTable, truncate
 from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 
 _MAX_ROWS = 30
@@ -155,7 +155,7 @@ def _render_data_table(table: DataTable) -> str:
 def _render_scenario(scenario: Scenario) -> str:
     """Render a scenario as HTML: its description, each what-if option's changes, and any warnings."""
     options = tabulate_compared_options(scenario, [option.name for option in scenario.options])
-    rows = [[_truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
+    rows = [[truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
     return _render_block(
         _render_title(scenario.name),
         _render_paragraph(" ".join(scenario.description.split())),
@@ -200,8 +200,8 @@ def _render_journey(journey: Journey) -> str:
             text_columns=4,
         ),
         _render_table("Staff", ("group", "on duty", "serves"), staff, text_columns=3),
-        _render_paragraph(f"Segments: {_truncate(', '.join(segments), _MAX_TEXT_LENGTH)}"),
-        _render_paragraph(f"Needs: {_truncate(', '.join(journey.needs), _MAX_TEXT_LENGTH)}"),
+        _render_paragraph(f"Segments: {truncate(', '.join(segments), _MAX_TEXT_LENGTH)}"),
+        _render_paragraph(f"Needs: {truncate(', '.join(journey.needs), _MAX_TEXT_LENGTH)}"),
         _render_warnings(journey.warnings),
     )
 
@@ -293,8 +293,3 @@ def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
     ]
     first = first.replace('">', '">&emsp;', 1) if row[0].startswith(" ") else first
     return f'<th scope="row" {first}</th>' + "".join(f"<td {cell}</td>" for cell in others)
-
-
-def _truncate(text: str, max_length: int) -> str:
-    """Truncate text to ``max_length`` characters, ending with an ellipsis if it was shortened."""
-    return text if len(text) <= max_length else text[: max_length - 1].rstrip() + "…"
