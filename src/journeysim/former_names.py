@@ -448,7 +448,10 @@ _PREFIX = "journeysim."
 
 
 def forward_former_names(module: str) -> Callable[[str], object]:
-    """Return a ``__getattr__`` function that resolves the former names of a module."""
+    """Give a module a ``__getattr__`` function that resolves its former names, and return that function.
+
+    Type checkers do not see it, so they still reject unknown names.
+    """
     # A submodule with the name of a renamed function, such as answer.recommendation, would hide that name.
     for former in FORMER_NAMES[module.removeprefix(_PREFIX)]:
         vars(sys.modules[module]).pop(former, None)
@@ -466,6 +469,7 @@ def forward_former_names(module: str) -> Callable[[str], object]:
             warnings.warn(message, DeprecationWarning, stacklevel=2)
         return getattr(imported, current)
 
+    vars(sys.modules[module])["__getattr__"] = resolve
     return resolve
 
 
@@ -494,8 +498,8 @@ class FormerModuleFinder:
         if moved := _find_moved_module(name):
             sys.modules[name] = importlib.import_module(_PREFIX + moved)
         else:
-            names = list(FORMER_NAMES[name.removeprefix(_PREFIX)])
-            vars(module).update(__all__=names, __path__=[], __getattr__=forward_former_names(name))
+            vars(module).update(__all__=list(FORMER_NAMES[name.removeprefix(_PREFIX)]), __path__=[])
+            forward_former_names(name)
 
 
 def _find_moved_module(fullname: str) -> str | None:

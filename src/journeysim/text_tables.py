@@ -79,33 +79,28 @@ class DataTable:
         return lines
 
 
-@dataclass(frozen=True)
-class ParagraphTable:
-    """A plain-text table with two narrow columns and one wide column of wrapped paragraphs."""
+def format_paragraph_table(
+    head: tuple[str, str, str], rows: Sequence[tuple[str, str, Sequence[str]]]
+) -> list[str]:
+    """Return the lines of a left-aligned table with two narrow columns and one of wrapped paragraphs.
 
-    head: tuple[str, str, str]  # the 3 column headings
-    # (name, value, paragraphs) of each row. Empty paragraphs are skipped.
-    rows: Sequence[tuple[str, str, Sequence[str]]]
+    Each row has a name, a value and paragraphs, of which empty ones are skipped.
+    """
+    names = [truncate(name, DEFAULT_WIDTH // 2) for name, _, _ in rows]
+    values = [truncate(value, DEFAULT_WIDTH // 4) for _, value, _ in rows]
+    widths = [max(map(cell_len, column)) for column in ([head[0], *names], [head[1], *values])]
+    free_width = DEFAULT_WIDTH - sum(widths) - 2 * COLUMN_GAP
 
-    def format_lines(self) -> list[str]:
-        """Return the table as left-aligned lines of at most `DEFAULT_WIDTH` columns."""
-        names = [truncate(name, DEFAULT_WIDTH // 2) for name, _, _ in self.rows]
-        values = [truncate(value, DEFAULT_WIDTH // 4) for _, value, _ in self.rows]
-        widths = [max(map(cell_len, column)) for column in ([self.head[0], *names], [self.head[1], *values])]
-        free_width = DEFAULT_WIDTH - sum(widths) - 2 * COLUMN_GAP
-        lines = [self._format_row(self.head, widths), "-" * DEFAULT_WIDTH]
-        for name, value, (_name, _value, texts) in zip(names, values, self.rows, strict=True):
-            first, *others = [
-                line for text in texts if text for line in wrap_text(text, "  ", free_width)
-            ] or [""]
-            lines.append(self._format_row((name, value, first), widths))
-            lines += [self._format_row(("", "", line), widths) for line in others]
-        return lines
+    def format_row(*cells: str) -> str:
+        return (" " * COLUMN_GAP).join([*map(set_cell_size, cells, widths), cells[2]]).rstrip()
 
-    @staticmethod
-    def _format_row(cells: tuple[str, str, str], widths: Sequence[int]) -> str:
-        parts = [cell + " " * (width - cell_len(cell)) for cell, width in zip(cells[:2], widths, strict=True)]
-        return (" " * COLUMN_GAP).join([*parts, cells[2]]).rstrip()
+    lines = [format_row(*head), "-" * DEFAULT_WIDTH]
+    for name, value, (_name, _value, texts) in zip(names, values, rows, strict=True):
+        first, *others = [line for text in texts if text for line in wrap_text(text, "  ", free_width)] or [
+            ""
+        ]
+        lines += [format_row(name, value, first), *(format_row("", "", line) for line in others)]
+    return lines
 
 
 def truncate(text: str, width: int) -> str:

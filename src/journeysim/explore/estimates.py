@@ -14,9 +14,12 @@ from math import isnan, nan
 
 import numpy as np
 
-from journeysim.answer import compute_very_satisfied_share
-from journeysim.answer.estimates.comparable_metrics import compute_metric_factors, get_comparable_metric
-from journeysim.answer.estimates.uncertainty import GainDistribution
+from journeysim.answer import (
+    GainDistribution,
+    compute_metric_factors,
+    compute_very_satisfied_share,
+    get_comparable_metric,
+)
 from journeysim.branch import UNSERVED_OUTCOME_NAMES, Metric
 from journeysim.explore.pool import WarmUp
 from journeysim.explore.preview import QUEUE_STEP_MIN, Preview, average_metrics, summarise_replications

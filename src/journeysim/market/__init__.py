@@ -14,8 +14,6 @@ The behavioural rules are functions of arrays. Only the month-by-month projectio
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from journeysim.former_names import forward_former_names
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.node_attributes import list_person_ids
@@ -148,5 +146,4 @@ __all__ = [
     "update_preset_values",
 ]  # fmt: skip
 
-if not TYPE_CHECKING:
-    __getattr__ = forward_former_names(__name__)
+forward_former_names(__name__)

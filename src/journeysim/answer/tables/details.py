@@ -53,7 +53,7 @@ from journeysim.answer.tables.summaries import (
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.language import _, capitalise, translate_name
 from journeysim.statistics import finite_or_none
-from journeysim.text_tables import DataTable
+from journeysim.text_tables import DataTable, wrap_heading
 
 _CASE_COLUMNS = build_columns(SUCCESS_RATE, SUCCESSES, DAYS_TO_SUCCESS, CLOSED_IN_TIME, BACKLOG, ENQUIRIES)
 _MARKET_CHAIN = (
@@ -94,7 +94,9 @@ def build_comparison_table(run: ComparedRun) -> DataTable:
             (level,) = format_estimate_cells(column, [card.baseline.estimates.get(key)])
             differences = (format_difference_cell(card, option, key, column) for option in card.others)
             rows.append((label, mark_rising(card, card.baseline, key, level), *differences))
-    headings = [_wrap_heading(translate_name(option.name)) for option in (card.baseline, *card.others)]
+    headings = [
+        wrap_heading(translate_name(option.name), _HEADING_WIDTH) for option in (card.baseline, *card.others)
+    ]
     if not card.others:
         return DataTable(_("Results"), ("", *headings), tuple(rows), explain_rising(rows))
     kinds = [_("(level)"), *[_("(difference)")] * len(card.others)]

@@ -11,7 +11,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.wording.figures import format_need
 from journeysim.branch import format_exit_name, format_unserved_cause
 from journeysim.language import _, gettext_noop, translate_name
-from journeysim.text_tables import DataTable
+from journeysim.text_tables import DataTable, wrap_heading
 
 FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
 
@@ -99,7 +99,7 @@ def build_funnel_tables(run: ComparedRun) -> list[DataTable]:
             _("{table}, {option}").format(table=_("Funnel"), option=funnel.need)
             if funnel.need
             else _("Funnel"),
-            (_("step"), *map(_wrap_heading, funnel.options)),
+            (_("step"), *(wrap_heading(name, _HEADING_WIDTH) for name in funnel.options)),
             tuple(
                 (
                     row.label if row.kind == "reached" else f"  {row.label}",

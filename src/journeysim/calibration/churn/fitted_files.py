@@ -25,6 +25,7 @@ from journeysim.journey import (
     respell_text,
     sanitise_name,
 )
+from journeysim.journey.yaml.editor import set_line
 from journeysim.language import Language, lazy_format, translate_lazy, use_language
 from journeysim.market import (
     CALIBRATED_PRESET_LABEL,
@@ -38,7 +39,6 @@ from journeysim.scenario import what_if
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit
-    from journeysim.calibration.churn.estimates import FittedParameter
 
 _NEW_FILE_HEADER = f"""\
 # Parameters fitted to your bank's own data. All others come from the preset; see `journeysim assumptions`.
@@ -72,7 +72,10 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
         # Edit under the current names, and then restore the file's own spelling.
         spelling, text = choose_like(parse_document(text, str(path))), respell_text(text)
         for parameter in fit.found:
-            text = _set_parameter(text, parameter)
+            section, key = parameter.key.split(".")
+            value = parameter.value if isinstance(parameter.value, str) else f"{parameter.value:g}"
+            text = set_line(text, key, f"{f'  {key}: {value}':<33} # {parameter.source}", section)
+            parse_document(text, str(path))
         text = respell_text(text, spelling)
         load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
@@ -80,24 +83,6 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
         raise InputError.at(str(path), "the estimates cannot be added to this file", "", hint) from error
     write_atomically(path, text.encode())
     return load_behaviour_document(read_document(path), path)
-
-
-def _set_parameter(text: str, parameter: FittedParameter) -> str:
-    """Set one parameter in the YAML text of a customer behaviour file.
-
-    The parameter's line is replaced, or a line is added to its section.
-    """
-    document, lines = parse_document(text, "behaviour"), text.splitlines()
-    section, key = parameter.key.split(".")
-    value = parameter.value if isinstance(parameter.value, str) else f"{parameter.value:g}"
-    line = f"{f'  {key}: {value}':<33} # {parameter.source}"
-    if (section, key) in document.marks:
-        lines[document.where((section, key)).line - 1] = line
-    elif (section,) in document.marks:
-        lines.insert(document.where_key((section,)).line, line)
-    else:
-        lines += ["", f"{section}:", line]
-    return "\n".join(lines) + "\n"
 
 
 def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:

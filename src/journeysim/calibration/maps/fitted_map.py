@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -47,7 +46,7 @@ from journeysim.journey import (
     look_up_key,
     parse_leniently,
 )
-from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry
+from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry, set_line
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
 from journeysim.units import FloatArray, format_time
@@ -124,10 +123,7 @@ def write_trust(path: Path, trust: Trust) -> None:
         ("validation_status",), look_up_key("Journey", "validation_status")
     )
     (written,) = _build_header_entry(key, trust, _(TRUST_TEXTS[trust])).format_lines()
-    new, count = re.subn(rf"(?m)^([\"']?){key}\1 *:[^\r\n]*", lambda _: written, text, count=1)
-    if not count:
-        line_end = "\r\n" if "\r\n" in text else "\n"
-        new = line_end.join([text.rstrip(), written, ""])
+    new = set_line(text, key, written)
     document, problems = parse_leniently(new, str(path))
     if problems or document.data.get("validation_status") != trust:
         raise InputError.at(

@@ -213,8 +213,7 @@ def _draw_persona(
 
     A journey map or scenario is simulated first.
     """
-    from journeysim.answer import Run
-    from journeysim.answer.finished_run import run_scenario
+    from journeysim.answer import Run, run_scenario
     from journeysim.cli.terminal import print_notes, progress_bar
     from journeysim.report import describe_missing_fonts, save_drawing
     from journeysim.report.drawing import build_slide, parse_persona, select_largest_branch
@@ -354,7 +353,7 @@ def _load_behaviour_source(name: str) -> Scenario | LoadedBehaviour:
 def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[SampledParameter]) -> str:
     """Format tables of the behaviour parameters and their uncertainty ranges, with sources."""
     from journeysim.answer import describe_preset, format_source
-    from journeysim.text_tables import DataTable, ParagraphTable, wrap_text
+    from journeysim.text_tables import DataTable, format_paragraph_table, wrap_text
 
     name = _(assumed.name)
     if assumed.description:
@@ -364,7 +363,7 @@ def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[Sampl
         for parameter in assumed.parameters
     ]
     head = (_("path"), _("value"), _("meaning and source"))
-    lines = [*wrap_text(name), "", *ParagraphTable(head, rows).format_lines()]
+    lines = [*wrap_text(name), "", *format_paragraph_table(head, rows)]
     if uncertain:
         ranges = [
             (
@@ -377,7 +376,7 @@ def _format_assumptions(assumed: BehaviourAssumptions, uncertain: Sequence[Sampl
             for parameter in uncertain
         ]
         head = (_("assumption sampled in each market simulation"), _("range"), _("source of the range"))
-        lines += ["", *ParagraphTable(head, ranges).format_lines()]
+        lines += ["", *format_paragraph_table(head, ranges)]
         factors = _(
             "Paths that start with map are factors by which the map's values are multiplied. Values that "
             "you have entered or measured are not sampled."

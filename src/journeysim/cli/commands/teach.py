@@ -6,6 +6,7 @@ import contextlib
 import sys
 import threading
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -90,8 +91,6 @@ def _write_page(
 
     If ``is_for_anybody`` is true, the page opens in each viewer's own language.
     """
-    from dataclasses import replace
-
     from journeysim.cli.web_pages import save_page
     from journeysim.teach import LessonPage, add_translations
 

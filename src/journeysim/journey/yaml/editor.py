@@ -40,6 +40,25 @@ def replace_spans(text: str, edits: Iterable[tuple[int, int, str]]) -> str:
     return text
 
 
+def set_line(text: str, key: str, line: str, section: str = "") -> str:
+    """Replace the line that a key begins, or else add a line to its ``section`` or to the end of the text.
+
+    The result is not valid YAML if the key shares a line with others, so the caller must parse it.
+    """
+    lines, entries = text.rstrip().splitlines(), getattr(compose(text), "value", ())
+    at = len(lines)
+    if owner := next((entry for entry in entries if entry[0].value == section), None):
+        at, entries = owner[0].start_mark.line + 1, owner[1].value
+    elif section:
+        lines, at, entries = [*lines, "", f"{section}:"], at + 2, ()
+    mark = next((name.start_mark for name, _value in entries if name.value == key), None)
+    if mark and not lines[mark.line][: mark.column].strip():
+        lines[mark.line] = line
+    else:
+        lines.insert(at, line)
+    return ("\r\n" if "\r\n" in text else "\n").join([*lines, ""])
+
+
 def replace_in_line(line: str, column: int, old: str, new: str) -> str:
     """Replace the first ``old`` from a column on, keeping an aligned comment in place if there is room."""
     rest, gain = line[column:].replace(old, new, 1), len(old) - len(new)

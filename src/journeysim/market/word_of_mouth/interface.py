@@ -12,8 +12,7 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.branch import DrawId, RandomStreams
-from journeysim.branch.sampling.streams import ColumnArrays
+from journeysim.branch import ColumnArrays, DrawId, RandomStreams
 from journeysim.compiled import PersonArray
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State

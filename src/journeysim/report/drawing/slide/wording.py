@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer import Run, Scorecard
-from journeysim.answer.estimates.uncertainty import GainDistribution
-from journeysim.answer.tables.headline import format_range_heading
+from journeysim.answer import GainDistribution, Run, Scorecard, format_range_heading
 from journeysim.answer.wording.figures import (
     choose_money_scale,
     format_entered_money,
