@@ -38,7 +38,7 @@ def test_examples_and_presets():
 
 def test_manual_and_notebooks():
     files = set(find_files("README*.md", "docs/**/*.md", "notebooks/*.ipynb", "journeys/**/*.md"))
-    files -= {ROOT / "docs/design.md"}  # describes the code
+    files -= {ROOT / "docs/reference/results.md"}  # lists the former names
     found = {path.name: FORMER_NAME.findall(path.read_text(encoding="utf-8")) for path in files}
     assert {name: names for name, names in found.items() if names} == {}
 

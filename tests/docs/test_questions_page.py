@@ -25,7 +25,7 @@ def test_both_languages_have_the_same_questions() -> None:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("without_long_horizon")
-@pytest.mark.parametrize("language", PAGES)
+@pytest.mark.parametrize("language", ["en", pytest.param("zh", marks=pytest.mark.claims)])
 def test_every_example_option_differs_from_the_baseline(language: str, tmp_path: Path) -> None:
     folder = tmp_path / "my-branch"
     assert journeysim("new", str(folder), "--market", "--lang", language).returncode == 0

@@ -22,12 +22,12 @@ from journeysim.journey.calendar.days import parse_spans
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 
 LACKS = r"at least 30 (services|tickets)|periods with customers waiting are required"
-FAST_SEEDS = (10, 13, 36, 80)
-SLOW_SEEDS = [pytest.param(seed, marks=pytest.mark.slow) for seed in range(1000, 1040)]
+SEEDS = (10, 13, 36, 80, *range(1000, 1012))
+MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.claims) for seed in range(1012, 1040)]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [*FAST_SEEDS, *SLOW_SEEDS])
+@pytest.mark.parametrize("seed", [*SEEDS, *MORE_SEEDS])
 def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path):
     log, path = generate_log(seed), tmp_path / "map.yaml"
     log.rows.write_csv(tmp_path / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")

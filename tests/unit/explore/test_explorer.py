@@ -395,10 +395,12 @@ def test_switching_the_model_and_back_restores_the_threshold_of_the_scenario(bra
 
 
 @pytest.mark.slow
-def test_earlier_what_ifs_do_not_accumulate_in_memory(monkeypatch):
+def test_earlier_what_ifs_do_not_accumulate_in_memory(monkeypatch, request):
     monkeypatch.setattr("journeysim.explore.explorer._SWEEP_INTERVAL", 1)
     monkeypatch.setattr("journeysim.explore.replications._SWEEP_INTERVAL", 1)
     counts = []
+    gc.freeze()  # so that the objects of earlier tests are not searched
+    request.addfinalizer(gc.unfreeze)
     with Explorer("four-tellers", customers=300, replications=2, jobs=1) as explorer:
         for visits in (10, 20, 30, 40):
             explorer.evaluate({"visits": visits})

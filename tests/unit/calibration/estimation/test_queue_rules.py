@@ -35,7 +35,7 @@ def detect(tickets):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 6), marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 6), marks=pytest.mark.claims)])
 @pytest.mark.parametrize("name", WITHOUT_RULES)
 def test_no_rule_is_found_in_a_branch_without_rules(name, seeds, tmp_path):
     for seed in seeds:

@@ -262,7 +262,7 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
         ),
         (
             32,
-            "churn",
+            "leaving",
             "enter it as behaviour.churn.annual_rate under set in the scenario.",
         ),
         (

@@ -2,5 +2,5 @@
 
 Its state lasts from day to day (`open_cases`), and everything else is made anew each morning (`today`).
 `bank_side` moves the files, `customer_side` handles patience, deadlines and contacts, and `scheduler` runs
-both on one clock. A rule that changes here must also change in compiled/case_*.
+both on one clock. A rule that changes here must also change in compiled/cases/.
 """
