@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import pytest
+from tests.conftest import ROOT
 
 from journeysim.pages.assembly import assemble_page
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("template", ["page.html", "../explore/page/explore.html"])
+@pytest.mark.parametrize("template", ["page.html", "explore.html"])
 def test_only_an_old_browser_gets_the_warning(opened, tmp_path, template):
     path = tmp_path / "page.html"
-    path.write_text(assemble_page(template, ["page.css"], (), {}, ["en", "zh"]), encoding="utf-8")
+    folders = [ROOT / "src/journeysim" / tool / "page" for tool in ("teach", "explore")]
+    path.write_text(assemble_page(folders, template, ["page.css"], (), {}, ["en", "zh"]), encoding="utf-8")
     page = opened(path.as_uri(), is_ours=False)
     assert page.locator("[role=alert]").count() == 0
     page.add_init_script("delete window.DecompressionStream")
