@@ -28,7 +28,7 @@ def test_npv_of_unused_improvement_equals_minus_its_cost(tmp_path_factory, seed,
     felt = [one for one in notches if one.touches == ("counter",)]
     by_name = {option.name: option.versus_baseline for option in found.screening.options}
     rules = scenario.baseline_option.behaviour.money
-    today = sum((1 + rules.discount) ** (-month / 12) / 12 for month in range(1, NPV_MONTHS + 1))
+    today = sum((1 + rules.discount_rate) ** (-month / 12) / 12 for month in range(1, NPV_MONTHS + 1))
     for one in unfelt:
         gap = by_name[one.option]
         assert gap["customers_end"].difference.difference == gap["score_mean"].difference.difference == 0

@@ -29,13 +29,13 @@ def spans_by_name(
 def find_violations(journey: Journey, first: date) -> set[tuple[str, str]]:
     """Return the rules that a week's roster violates, each with the employee or date concerned."""
     found, people, calendar = set(), journey.people, journey.calendar
-    keys = min(journey.rules.keys or 1, sum(employee.keys for employee in people.values()))
+    keys = min(journey.working_time_rules.keys or 1, sum(employee.keys for employee in people.values()))
     works = spans_by_name(journey, first - DAY, 9)
     for day, of_day in works.items():
         for name, (_, spans) in of_day.items():
             if name in works.get(day + DAY, {}):
                 next_start = works[day + DAY][name][1][0][0] + 1440
-                if next_start - spans[-1][1] < journey.rules.rest:
+                if next_start - spans[-1][1] < journey.working_time_rules.rest:
                     found.add(("rest", name))
     days_of: dict[str, int] = defaultdict(int)
     for day in sorted(day for day in works if first <= day < first + 7 * DAY):

@@ -141,7 +141,7 @@ def test_processes_run_in_each_branch_and_variant_of_a_saved_market(tmp_path):
     opened = journeysim.open_run(saved.folder).runs["Silent"]
     assert set(opened.records["branch"]) == {"North", "South"}
     assert opened.records["value"].is_unique().all()
-    assert opened.records["date"].min() >= scenario.baseline_option.market.first_day
+    assert opened.records["date"].min() >= scenario.baseline_option.market.start_date
     with pytest.raises(InputError, match=r"open_run\(FOLDER, processes=\.\.\.\)"):
         _ = opened.customers
     assert journeysim.open_run(saved.folder, processes=[monitor]).runs["Silent"].customers.height

@@ -169,7 +169,7 @@ def test_each_branch_has_its_own_improvements(tmp_path):
     east = next(option for option in options if option.name == "fewer failures at East: kiosk").market.banks[
         0
     ]
-    assert [branch.journey.touchpoints["kiosk"].fails for branch in east.branches] == [0.05, 0.1]
+    assert [branch.journey.touchpoints["kiosk"].failure_rate for branch in east.branches] == [0.05, 0.1]
 
 
 def build_gain(name, gained, half, cost):

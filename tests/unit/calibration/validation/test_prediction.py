@@ -52,7 +52,7 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
         backtest(path, [tmp_path / "april.csv"], replications=5)
         assert path.read_bytes() == before
         backtest(path, [tmp_path / "april.csv"], replications=5, write=True)
-        assert load_journey(path).trust == "what-ifs"
+        assert load_journey(path).validation_status == "what-ifs"
         lines = set(path.read_bytes().split(b"\n")) - set(before.split(b"\n"))
         assert [line.split(b"#")[0].strip() for line in lines] == [b"validation_status: what-ifs"]
 

@@ -84,7 +84,7 @@ def test_ratings_generated_by_the_model_agree_with_it(tmp_path: Path):
     assert by_wait[0].simulated > by_wait[-1].simulated
     # The answer explains which customers each figure covers.
     own = everybody.recorded.value
-    assert made.journey.rating == pytest.approx(own, abs=1e-4)
+    assert made.journey.observed_satisfaction == pytest.approx(own, abs=1e-4)
     lines = [
         line
         for line in summarise_basis(run(made.journey, replications=1, jobs=1))
