@@ -279,18 +279,26 @@ def _list_file_steps(cases: CompiledCases, today: ScheduledDay, work: StructArra
     for case, person, segment, need, step, joined, ended, result, is_work, *rest in work.tolist():
         has_started, started, group, outcome = rest
         name, ending = cases.steps.names[step], None if outcome == NONE else cases.outcomes.names[outcome]
-        who = case, None if person == ANONYMOUS else person, plan.segments[segment], cases.needs.names[need]
         minutes = [
             (tick - today.number * TICKS_PER_DAY) / TICKS_PER_MINUTE for tick in (joined, ended, started)
         ]
-        how = (
-            OUTCOMES[result],
-            minutes[2] if has_started else None,
-            today.journey.touchpoints[name].queue if is_work else None,
-            groups[group],
-            ending if ending is None or ending in plan.outcome_names else BUILT_IN_OUTCOMES[-1],
+        row = FileStep(
+            day=today.day.number,
+            date=today.day.date,
+            case_id=case,
+            customer_id=None if person == ANONYMOUS else person,
+            segment=plan.segments[segment],
+            need=cases.needs.names[need],
+            touchpoint=name,
+            joined_min=minutes[0],
+            ended_min=minutes[1],
+            outcome=OUTCOMES[result],
+            started_min=minutes[2] if has_started else None,
+            queue=today.journey.touchpoints[name].queue if is_work else None,
+            staff_group=groups[group],
+            case_outcome=ending if ending is None or ending in plan.outcome_names else BUILT_IN_OUTCOMES[-1],
         )
-        rows.append(FileStep(today.day.number, today.day.date, *who, name, minutes[0], minutes[1], *how))
+        rows.append(row)
     return rows
 
 

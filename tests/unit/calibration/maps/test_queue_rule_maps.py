@@ -34,7 +34,7 @@ RULED = PLAIN.replace("  calls: {}\n", RULES)
 
 
 def merge_queue(base, edited, fitted):
-    return yaml.safe_load(merge_map(base, edited, fitted).text)["queues"]["call_ratio"]
+    return yaml.safe_load(merge_map(base, edited, fitted).text)["queues"]["calls"]
 
 
 @pytest.mark.parametrize(

@@ -138,13 +138,13 @@ def test_resolved_scenario_includes_the_behaviour(folder: Path) -> None:
     )
     scenario = parse_scenario(HEAD + text, "s.yaml", folder)
     again = parse_scenario(to_yaml(dict(scenario.settings)), "resolved.yaml", folder / "elsewhere")
-    assert again.resolved == scenario.settings
+    assert again.settings == scenario.settings
     assert [option.behaviour for option in again.options] == [option.behaviour for option in scenario.options]
     assert compute_run_id(again.resolved, {}) == compute_run_id(scenario.settings, {})
     assert scenario.settings["behaviour"]["word_of_mouth"]["told_good"] == 3
     plain = parse_scenario(HEAD, "s.yaml", folder)
     assert compute_run_id(plain.resolved, {}) != compute_run_id(scenario.settings, {})
-    assert Behaviour.model_validate(plain.resolved["behaviour"]) == default_behaviour()
+    assert Behaviour.model_validate(plain.settings["behaviour"]) == default_behaviour()
 
 
 def test_saved_run_reproduces_its_behaviour(folder: Path) -> None:
@@ -204,7 +204,7 @@ def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
         ),
         (
             "behaviour: {set: {word_of_mouth.told_bad: -1}}",
-            "s.yaml:3:37: behaviour.word_of_mouth.told_bad: a number of 0 or more",
+            "s.yaml:3:43: behaviour.word_of_mouth.told_bad: a number of 0 or more",
         ),
         (
             "behaviour: {behaviour: Own, waitin: {}}",
@@ -230,7 +230,7 @@ def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
         ),
         (
             "grid: {behaviour.word_of_mouth.told_bad: [3, many]}",
-            "s.yaml:3:40: behaviour.word_of_mouth.told_bad: a number is",
+            "s.yaml:3:46: behaviour.word_of_mouth.told_bad: a number is",
         ),
     ],
 )
@@ -242,7 +242,8 @@ def test_errors_give_their_location_in_the_scenario(folder: Path, text: str, exp
 
 def test_error_names_the_command_line_setting(folder: Path) -> None:
     with pytest.raises(
-        InputError, match=r"--set behaviour\.telling\.told_bad=x: behaviour\.telling\.told_bad: a num"
+        InputError,
+        match=r"--set behaviour\.word_of_mouth\.told_bad=x: behaviour\.word_of_mouth\.told_bad: a num",
     ):
         load_scenario(folder / "map.yaml", changes=["behaviour.word_of_mouth.told_bad=x"])
 
