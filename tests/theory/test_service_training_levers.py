@@ -85,7 +85,9 @@ def test_resolved_complaints_improve_later_visits(complaints: Town) -> None:
         for what in (("complaints", "complaint", "complain"), ("customer_months",))
     )
     # Complaints come from the sampled customers, while the reported count is an expected value.
-    assert learnt == pytest.approx(np.cumsum(100 * rules.lessons * resolved / customers, axis=0), rel=0.01)
+    assert learnt == pytest.approx(
+        np.cumsum(100 * rules.learning_rate * resolved / customers, axis=0), rel=0.01
+    )
     better = complaints.differences("Fast", "score_mean", less="Fast, nothing learnt")
     assert (better > 0).all()
     assert (better < 0.01).all()

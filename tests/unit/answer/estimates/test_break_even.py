@@ -15,6 +15,7 @@ from journeysim.answer.estimates.break_even import BreakEven
 from journeysim.answer.wording.break_evens import describe_break_even
 from journeysim.cli.texts.answer import format_answer
 from journeysim.files import to_yaml
+from journeysim.journey import to_current_path
 from journeysim.language import use_language
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.report.html.first_page import build_first_page
@@ -149,5 +150,6 @@ def test_a_run_at_the_break_even_has_an_npv_near_zero(programme, option, market)
     market = market | {"customers": 3000}
     found = run_option(programme, option, **market).document["options"][1]["break_even"]
     needed = found["programmes"]["P"]
-    again = run_option(programme | {needed["effect"]: needed["break_even"]}, option, **market)
+    key = to_current_path(needed["effect"], "Programme")
+    again = run_option(programme | {key: needed["break_even"]}, option, **market)
     assert abs(compute_npv_gain(again)) < 0.15 * -found["npv_without_effect"]

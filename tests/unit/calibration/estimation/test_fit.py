@@ -45,7 +45,7 @@ def test_confidence_intervals_cover_the_true_parameters(made):
     assert np.mean([rate.holds(25) for rate in rates]) >= 0.85
     assert fit.days.hours == dict.fromkeys(range(5), (540, 1020))
     assert fit.presence.typical()[0].tolist() == [2] * 6 + [4] * 4 + [3] * 6
-    assert load_journey(made.path).trust == made.trust == "what-ifs"
+    assert load_journey(made.path).validation_status == made.trust == "what-ifs"
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_waits_with_idle_servers_are_classified_as_no_queue(tmp_path):
     log = log.with_columns(pl.col("started", "ended") + later)
     log.select("arrived", "started", "ended").write_csv(tmp_path / "tickets.csv")
     maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
-    assert load_journey(tmp_path / "branch.yaml").trust == "no-queue"
+    assert load_journey(tmp_path / "branch.yaml").validation_status == "no-queue"
 
 
 @pytest.mark.slow
@@ -91,7 +91,7 @@ def test_log_without_waits_is_classified_as_nobody_waited(tmp_path):
     log = tickets(20, 10, ((9, 12),)).select("arrived", "started", "ended", "server")
     log.write_csv(tmp_path / "tickets.csv")
     path = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml").path
-    assert load_journey(path).trust == "nobody-waited"
+    assert load_journey(path).validation_status == "nobody-waited"
     verdict = Verdict(predict_days(path, [tmp_path / "tickets.csv"], replications=2))
     assert (verdict.verdict, verdict.trust) == ("what-ifs", "nobody-waited")
     assert verdict.sentence == "Almost no customers wait, either in the records or in the simulation."
@@ -115,7 +115,7 @@ def test_holdout_days_are_predicted_from_earlier_days_only(tmp_path):
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "tickets.csv")
     made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
     assert made.again.wait.off_by.mean < -0.3
-    assert load_journey(made.path).trust == "today"
+    assert load_journey(made.path).validation_status == "today"
 
 
 @pytest.mark.slow
