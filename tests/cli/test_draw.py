@@ -69,6 +69,7 @@ def test_extension_selects_the_format_and_output_is_reproducible(folder, name, b
     assert b"<dc:date>" not in first
 
 
+@pytest.mark.slow
 def test_map_and_run_can_be_given_separately(folder):
     assert draw(folder, run="run") == draw(folder, "run")
     (folder / "other.yaml").write_text(MAP.replace("counter:", "desk:").replace("counter", "desk"), "utf-8")
@@ -90,6 +91,7 @@ def test_option_flag_selects_the_option_to_draw(folder):
     assert planned != draw(folder, journey="scenario.yaml")
 
 
+@pytest.mark.slow
 def test_golden_point_is_read_from_json_or_given_by_name(folder):
     answer = folder / "golden.json"
     without = draw(folder, "run")

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
 
+
+@pytest.mark.slow
 def test_report_from_run_and_from_saved_folder_are_identical(cli):
     cli.write("scenario.yaml", "scenario: 一天 <b>\njourney: map.yaml\ndays: 1\nreplications: 2\n")
     done = cli("run", "scenario.yaml", "--report", "--jobs", "1")

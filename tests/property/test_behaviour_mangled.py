@@ -68,6 +68,7 @@ def test_mangled_file_is_accepted_or_rejected(tmp_path_factory: pytest.TempPathF
     assert len(collect_assumptions(loaded).parameters) == len(PATHS)
 
 
+@pytest.mark.slow
 @given(st.data())
 def test_mangled_values_are_accepted_or_rejected(data: st.DataObject) -> None:
     value = copy.deepcopy(load_preset("evidence").data)

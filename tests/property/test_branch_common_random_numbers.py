@@ -86,6 +86,7 @@ def test_empty_first_segment_changes_only_ids() -> None:
     assert np.array_equal(after["visit_id"] - before["visit_id"], np.full(before.height, 1 << 32))
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(branch_maps(), st.booleans())
 def test_unused_elements_change_nothing(data: dict[str, Any], in_front: bool) -> None:

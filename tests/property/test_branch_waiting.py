@@ -110,6 +110,7 @@ def waits(batch: SimulatedDays) -> np.ndarray:
     return np.where(steps.started != NONE, steps.started, steps.ended) - steps.joined
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(st.sampled_from(SERVICES), rosters(), st.data(), st.integers(0, 99), st.booleans())
 def test_more_servers_never_increase_any_wait(

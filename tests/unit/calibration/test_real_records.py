@@ -17,6 +17,7 @@ pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 WARSAW = "warsaw_queues_snapshots.parquet"
 
 
+@pytest.mark.slow
 def test_call_centre_gets_a_valid_map_with_its_friday_closure(tmp_path):
     log = find_real_file("anonymous_bank_1999_jan_jul.parquet")
     made = maps_from_log(log, tmp_path / "map.yaml", until="1999-06-30")
@@ -29,6 +30,7 @@ def test_call_centre_gets_a_valid_map_with_its_friday_closure(tmp_path):
     assert load_journey(made.recorded_days).arrivals.recorded.dates == made.fit.dates
 
 
+@pytest.mark.slow
 def test_loan_log_keeps_its_activities_and_reports_that_routes_depend_on_history(tmp_path):
     log = find_real_file("bpic2017_w.parquet")
     made = maps_from_log(log, tmp_path / "map.yaml")

@@ -226,6 +226,7 @@ def test_a_scenario_supplies_today(branch):
     assert (copied.seed, copied.baseline_option.market.word_of_mouth.model) == (9, "none")
 
 
+@pytest.mark.slow
 def test_sweeping_empties_the_caches_of_maps():
     from journeysim.branch.model.day_plan import _get_plan_cache
 

@@ -350,6 +350,7 @@ def test_symlink_into_subfolder_is_accepted(tmp_path: Path) -> None:
     assert load(tmp_path, recorded_map({**LOG, "file": "data/real.csv"})).arrivals.recorded is not None
 
 
+@pytest.mark.slow
 def test_file_sizes_are_limited(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("secs\n" + "1\n" * 1_000_001, encoding="utf-8")
     assert "a distribution can have at most 1000000 values" in collect_errors(tmp_path, values_map())[0]
@@ -459,6 +460,7 @@ def test_load_of_recorded_arrivals_is_mean_over_days(tmp_path: Path) -> None:
     assert "found 2.50 times capacity from 11:00 to 12:00" in str(warning)
 
 
+@pytest.mark.slow
 def test_loading_map_imports_neither_scipy_nor_matplotlib() -> None:
     import subprocess
     import sys

@@ -103,6 +103,7 @@ def test_more_visits_earn_no_more_margin_in_any_month(launch, name):
     assert now == pytest.approx(usual, rel=0.02)
 
 
+@pytest.mark.slow
 def test_the_rivals_customers_use_their_apps_as_often():
     def count_idle_months(plan):
         state = project({}, {"arrivals.per_hour": 2} | plan)["Today"].option_state.state

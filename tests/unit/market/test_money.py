@@ -72,6 +72,7 @@ def test_roster_that_ends_with_the_horizon_is_repeated():
     ]
 
 
+@pytest.mark.slow
 def test_double_pay_in_one_month_is_paid_in_that_month():
     dearer = period("2027-02-04", "2027-03-03", staff__tellers__cost_per_hour=120)
     scenario = make_scenario({"Today": {}, "Double pay": dearer}, {"months": 3}, parameter_sampling="none")

@@ -168,6 +168,7 @@ def test_route_that_repeats_too_often_is_rejected(back: float, accepted: bool) -
         assert f"{back**1000:.1g}" in problem
 
 
+@pytest.mark.slow
 def test_long_chain_is_not_a_loop() -> None:
     names = [f"p{number}" for number in range(300)]
     points: Data = {

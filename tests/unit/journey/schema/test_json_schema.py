@@ -109,6 +109,7 @@ def test_example_map_validates() -> None:
     VALIDATOR.validate(parse_document(EXAMPLE, "x").data)
 
 
+@pytest.mark.slow
 @given(journey_maps())
 def test_random_maps_validate(data: Data) -> None:
     VALIDATOR.validate(data)

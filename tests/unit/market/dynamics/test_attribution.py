@@ -38,6 +38,7 @@ def test_nothing_is_attributed_without_word_of_mouth():
     assert [by_word_of_mouth(done) for done in projected(SILENT)] == [0, 0, 0]
 
 
+@pytest.mark.slow
 def test_word_of_mouth_amplifies_better_and_worse_service():
     accounts = [[by_word_of_mouth(done) for done in projected(TALKING, number)] for number in range(6)]
     today, better, worse = (sum(account) / len(accounts) for account in zip(*accounts, strict=True))
@@ -46,6 +47,7 @@ def test_word_of_mouth_amplifies_better_and_worse_service():
     assert worse < -1
 
 
+@pytest.mark.slow
 def test_attribution_is_the_same_for_an_option_run_alone():
     together = projected(TALKING)
     for number in (1, 2):

@@ -36,6 +36,7 @@ def test_contagion_by_hand():
     assert contagion_number(ring, 0.35, 0.0135, 0.0, 1.0) == 0
 
 
+@pytest.mark.slow
 def test_relay_number_is_higher_in_networks_with_hubs():
     streams = RandomStreams(1, 0)
     poisson = random_ties(100_000, 16, streams)

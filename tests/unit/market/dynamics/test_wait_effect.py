@@ -73,6 +73,7 @@ def test_a_ratio_out_of_reach_is_clipped(ratio, low, high):
     assert low <= warm_up({RATIO: ratio}).wait_effect.ratio <= high
 
 
+@pytest.mark.slow
 def test_the_ratio_changes_an_options_effect_but_not_total_churn():
     def compute_churn(ratio):
         changes = {RATIO: ratio, "behaviour.churn.annual_rate": 0.12}
@@ -110,6 +111,7 @@ def test_the_horizon_starts_with_the_recorded_tenures(changes):
     assert counts[0] / counts.sum() == pytest.approx(0.25, abs=0.04)
 
 
+@pytest.mark.slow
 def test_a_young_bank_loses_customers_as_its_cohorts_do():
     rules = {"annual_rate": 0.04, "heterogeneity": 1.5}
     scenario = build(
@@ -123,6 +125,7 @@ def test_a_young_bank_loses_customers_as_its_cohorts_do():
     assert 1 - run["Today"]["retained_fraction"] == pytest.approx(expected, abs=0.012)
 
 
+@pytest.mark.slow
 def test_churn_by_segment_refers_to_the_recorded_customers():
     churn = {"student": 0.2, "retail": 0.2}
     scenario = build({"behaviour.churn.heterogeneity": 1.5}, tenures=list(range(24)), churn_per_year=churn)

@@ -114,6 +114,7 @@ def test_news_starts_at_the_listed_or_best_connected_nodes(name):
     assert list_viewers(run, "Hubs") == sorted([name(9), name(30)])
 
 
+@pytest.mark.slow
 def test_news_starts_in_a_segment_or_at_numbered_people():
     options = {
         "Some": leak(first_viewers="young", reach=30),

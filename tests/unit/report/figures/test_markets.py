@@ -61,6 +61,7 @@ def test_word_of_mouth_is_plotted_by_month() -> None:
         assert (band.min(), band.max()) == (more["low"].min(), more["high"].max())
 
 
+@pytest.mark.slow
 def test_each_loyalty_tier_has_a_panel() -> None:
     figure = customers_by_rung(make_summary())
     titles = [tier.replace("_", " ").replace("freezing", "dormant") for tier in LOYALTY_TIERS]

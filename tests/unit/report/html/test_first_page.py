@@ -147,6 +147,7 @@ def test_picture_and_summary_agree_for_a_market(language):
     assert set(re.findall(r"[\d.]+", best.text)) <= set(re.findall(r"[\d.]+\d", page.lead[0]))
 
 
+@pytest.mark.slow
 def test_baseline_is_kept_if_nothing_pays_off():
     page = render_first_page(
         make_run(OPTIONS, {"Fifth teller": {"worth_3_years": (-9e4, 1e3)}}, months=12, replications=16)
