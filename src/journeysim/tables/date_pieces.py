@@ -250,6 +250,7 @@ _WORD_AFTER_TIME = r"^(?<date>.*?)(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?) ?(?<w
 """A time preceded or followed by a word, such as 오후 1:04 or 1:04 μ.μ."""
 _DATE_PARTS = r"^(?<first>\d{1,4})[-/.](?<second>\d{1,2})[-/.](?<third>\d{1,4})(?<rest>\D.*)?$"
 _MIN_MATCH_SHARE, _MAX_BACKWARD_SHARE, _MIN_SCORE_GAP = 0.95, 0.05, 0.002
+_HALF_DAY_HOURS = 12
 _DAYTIME_HOURS = (7, 20)
 
 
@@ -265,7 +266,7 @@ def convert_to_24_hour(text: pl.Series) -> pl.Series:
         if len(words) != 2 or known.height < _MIN_MATCH_SHARE * text.count():
             continue
         hour = parts["hour"].cast(pl.Int64)
-        if int(hour.max() or 0) > MONTHS_PER_YEAR:  # type: ignore[arg-type]
+        if int(hour.max() or 0) > _HALF_DAY_HOURS:  # type: ignore[arg-type]
             return text
         penalties = []
         for afternoon in words:

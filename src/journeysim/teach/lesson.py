@@ -1,8 +1,8 @@
 """The format of lesson files, as frozen pydantic models that also provide the JSON Schema for editors.
 
 A lesson asks the audience a question, collects guesses, shows two branches with the same customers, and
-reveals the answer. Its texts can contain placeholders in braces, which ``lesson_numbers`` fills
-with simulated numbers.
+reveals the answer. Its texts can contain placeholders in braces, which ``lesson_numbers`` fills with
+simulated numbers.
 """
 
 from __future__ import annotations

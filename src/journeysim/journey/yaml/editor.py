@@ -45,18 +45,21 @@ def set_line(text: str, key: str, line: str, section: str = "") -> str:
 
     The result is not valid YAML if the key shares a line with others, so the caller must parse it.
     """
-    lines, entries = text.rstrip().splitlines(), getattr(compose(text), "value", ())
-    at = len(lines)
+    entries, tail = getattr(compose(text), "value", ()), (len(text.rstrip()), len(text))
+    edit = (*tail, f"\n{line}\n")
     if owner := next((entry for entry in entries if entry[0].value == section), None):
-        at, entries = owner[0].start_mark.line + 1, owner[1].value
+        end = _find_line_end(text, owner[0].start_mark.index)
+        edit, entries = (end, end, f"\n{line}"), owner[1].value
     elif section:
-        lines, at, entries = [*lines, "", f"{section}:"], at + 2, ()
+        edit, entries = (*tail, f"\n\n{section}:\n{line}\n"), ()
     mark = next((name.start_mark for name, _value in entries if name.value == key), None)
-    if mark and not lines[mark.line][: mark.column].strip():
-        lines[mark.line] = line
-    else:
-        lines.insert(at, line)
-    return ("\r\n" if "\r\n" in text else "\n").join([*lines, ""])
+    if mark and not text[mark.index - mark.column : mark.index].strip():
+        edit = (mark.index - mark.column, _find_line_end(text, mark.index), line)
+    return replace_spans(text, [edit])
+
+
+def _find_line_end(text: str, start: int) -> int:
+    return start + len(re.split(r"[\r\n]", text[start:], maxsplit=1)[0])
 
 
 def replace_in_line(line: str, column: int, old: str, new: str) -> str:

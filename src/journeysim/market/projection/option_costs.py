@@ -40,7 +40,7 @@ def list_rows_before_costs(
 def reapply_option_costs(before: Sequence[Metric], option: MarketOption) -> list[Metric]:
     """Return the metrics that depend on an option's costs, from the result of `list_rows_before_costs`."""
     discount, *rows = before
-    rules = option.behaviour.money.model_copy(update={"discount": discount.value})
+    rules = option.behaviour.money.model_copy(update={"discount_rate": discount.value})
     restored = (row._replace(scope=row.scope.removeprefix(BEFORE_COSTS)) for row in rows)
     return add_option_costs(restored, option, rules)
 

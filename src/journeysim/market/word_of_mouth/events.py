@@ -5,7 +5,7 @@ An event reaches its first viewers in its month. Everybody who hears it for the 
 a story of a visit is told to. Retellings pass through the scenario's model like any other story. The event
 keeps growing if
 
-    retold * (rules.told_good or rules.told_bad) > 1
+    retold * (word_of_mouth.told_good or word_of_mouth.told_bad) > 1
 
 until it runs out of people who have not heard it (Reed-Frost; see `well_mixed`).
 """
