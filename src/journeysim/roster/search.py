@@ -18,6 +18,7 @@ from journeysim.branch import OpenDay, list_open_days
 from journeysim.errors import Problem, raise_if_problems, suggest_name
 from journeysim.journey import (
     Journey,
+    accept_either_name,
     describe_weekdays,
     find_roster_violations,
     find_skippable_touchpoints,
@@ -188,7 +189,7 @@ def staff(
         staffing = Staffing(
             run=run,
             journey=run.scenario.options[1].journey,
-            patches=patches,
+            patches=accept_either_name(patches, ".Change"),
             kinds=search.kinds,
             plan=plan,
             targets=wanted,
