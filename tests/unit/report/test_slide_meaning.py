@@ -219,3 +219,28 @@ def test_no_range_of_a_share_leaves_0_to_100_percent(loans):
     assert any(each.is_cut_off for each in estimates)
     assert not [each for each in estimates if each.mean <= 1 and (each.low < 0 or each.high > 1)]
     assert format_estimate(Estimate(0.91, 0.81, 1.01, 4).limit_to_share(), 100, 0) == "91 (81–100)"
+
+
+@pytest.mark.parametrize("saved_steps", [False, True])
+def test_a_pleasant_last_step_is_not_blamed_for_the_effort_of_coming_back(saved_steps, monkeypatch):
+    names = ["meeting", "form", "papers", "signature", "keys", "payout"]
+    points = {
+        name: {"served_by": "clerks", "service_time": MINUTE, "next": [{"to": to, "after": "1 days"}]}
+        for name, to in zip(names, names[1:], strict=False)
+    }
+    points["meeting"] |= {"served_by": "advisers", "service_time": "20 min"}
+    points["payout"] = {"served_by": "clerks", "service_time": MINUTE}
+    staff = {"advisers": 1, "clerks": 5}
+    journey = load_journey(
+        {"journey": "Loan", "arrivals": "1.5 per hour", "staff": staff, "touchpoints": points}
+    )
+    result = run(journey, days=30, replications=3, jobs=1, steps=saved_steps)
+    if saved_steps:
+        monkeypatch.setattr("journeysim.report.drawing.sample.is_of_earlier_version", lambda _run: True)
+    content = build_slide(result)
+    tally, payout = content.figures.tallies[0], Part("step", "payout")
+    assert max(tally.parts, key=tally.count_dissatisfied) == payout
+    assert content.figures.worst.place == "meeting"
+    assert content.headline.endswith("repeat contacts upset more customers than any one step")
+    assert "only because they have had so many contacts" in " ".join(list_texts(lay_out_slide(content)))
+    assert build_drawing_content(journey, result).worst == content.figures.worst

@@ -94,6 +94,15 @@ def describe_worst_point(figures: JourneyFigures) -> str:
     return _("{point}, which leaves {n} in 100 dissatisfied").format(point=name_part(figures.worst), n=count)
 
 
+def describe_repeat_effort(figures: JourneyFigures) -> list[str]:
+    """Explain why the part with the most dissatisfied customers is not the worst point, if it is not."""
+    tally = figures.tallies[0]
+    if (part := tally.find_wearing_part()) is None:
+        return []
+    text = _("At {point}, {n} in 100 are dissatisfied only because they have had so many contacts.")
+    return [text.format(point=name_part(part), n=format_per_hundred(tally.count_worn_out(part)))]
+
+
 def build_curve_point(figures: JourneyFigures, part: Part, feeling: float | None = None) -> CurvePoint:
     """Return a part's point on the emotion curve, with its ``feeling`` from research."""
     parts = [each.parts.get(part) for each in figures.tallies]

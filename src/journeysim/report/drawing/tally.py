@@ -15,17 +15,18 @@ import numpy as np
 import polars as pl
 
 from journeysim.branch import DELAY_ARROW, UNSERVED_OUTCOME_NAMES, format_unserved_cause
-from journeysim.experience import SATISFIED_THRESHOLD
+from journeysim.experience import SATISFIED_THRESHOLD, find_notices
 from journeysim.journey import Journey
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.report.drawing.sample import CaseSample
 from journeysim.report.drawing.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
+from journeysim.scenario import Option
 from journeysim.statistics import Samples
 
 PartKind = Literal["delay", "queue", "step"]
 PART_KINDS: tuple[PartKind, ...] = ("delay", "queue", "step")
 """The parts that belong to a touchpoint, in the order in which a customer passes them."""
-_MIN_RATED_SHARE = 0.05
+_MIN_RATED_SHARE, _MIN_UPSET_SHARE = 0.05, 0.005
 _PART = ("part", "place")
 _ENDS = pl.col("case_outcome").is_not_null()
 
@@ -48,6 +49,7 @@ class PartFigures:
     spread: tuple[float, float]  # its 10th and 90th percentiles
     is_rated: bool  # whether customers judge this part, or else merely keep their previous feeling
     dissatisfied: ReplicatedValue  # share of the passages that are the worst moment of a bad rating
+    worn_out: float  # share of those ratings that would be good without the effort of earlier contacts
     is_parallel: bool  # whether it runs beside the case's main line
     furthest: float  # share of the cases that finish without getting further
 
@@ -83,10 +85,25 @@ class Tally:
         endings = self.endings.items()
         return sum(n.value for (at, cause), n in endings if at == part and cause not in self.successes)
 
+    def count_worn_out(self, part: Part) -> float:
+        """Return the share of all cases that are dissatisfied in a part only because of repeat contacts."""
+        return self.count_dissatisfied(part) * self.parts[part].worn_out
+
+    def count_upset(self, part: Part) -> float:
+        """Return the share of all cases that a part would make dissatisfied even in a first contact."""
+        return self.count_dissatisfied(part) - self.count_worn_out(part)
+
     def find_worst(self) -> Part | None:
-        """Return the part that makes the most customers dissatisfied, unless that is under 1 in 200."""
-        worst = max(sorted(self.parts), key=self.count_dissatisfied, default=None)
-        return worst if worst and self.count_dissatisfied(worst) >= 0.005 else None
+        """Return the part that itself upsets the most customers, unless that is under 1 in 200."""
+        worst = max(sorted(self.parts), key=self.count_upset, default=None)
+        return worst if worst and self.count_upset(worst) >= _MIN_UPSET_SHARE else None
+
+    def find_wearing_part(self) -> Part | None:
+        """Return the part with the most dissatisfied customers, if repeat contacts are why it has them."""
+        part = max(sorted(self.parts), key=self.count_dissatisfied, default=None)
+        if part is None or self.count_worn_out(part) < _MIN_UPSET_SHARE:
+            return None
+        return part if part != self.find_worst() or self.parts[part].worn_out > 0.5 else None
 
 
 def count_cases(
@@ -198,6 +215,14 @@ def _order_places(tables: Iterable[pl.DataFrame], in_map: Sequence[str]) -> list
     return order
 
 
+def _compute_repeat_effort(option: Option) -> pl.Expr:
+    """Return what a visit's rating loses to the earlier contacts of its case, for each of its rows."""
+    effort, visit = option.behaviour.effort, (*CASE, "contact")
+    first = pl.col("place").filter(pl.col("kind") == "contact").first().over(visit)
+    repeats = pl.col("contact") - 1 - first.is_in(find_notices(option.journey)).cast(pl.Int64)
+    return (repeats * effort.contact).clip(0, effort.most).fill_null(0)  # null where no visit is rated
+
+
 def _count_option(
     sample: CaseSample, table: pl.DataFrame, order: Sequence[str], successes: frozenset[str]
 ) -> Tally:
@@ -219,7 +244,8 @@ def _count_option(
     ranks = {name: len(PART_KINDS) * number for number, name in enumerate(order)}
     rank = pl.col("place").replace_strict(ranks, return_dtype=pl.Int64)
     rank += pl.col("part").replace_strict(PART_KINDS, range(len(PART_KINDS)), return_dtype=pl.Int64)
-    table = table.with_columns(rank=rank).with_columns(furthest=pl.col("rank").max().over(CASE))
+    table = table.with_columns(rank=rank, effort=_compute_repeat_effort(sample.option))
+    table = table.with_columns(furthest=pl.col("rank").max().over(CASE))
     ended, last, feeling = table.filter(_ENDS), pl.col("last_score"), pl.col("feeling")
     finishes = pl.col("case_outcome").is_in(successes)
     stayed = pl.when(pl.col("case_outcome").ne_missing(WITHDRAWN)).then("minutes")
@@ -242,6 +268,7 @@ def _count_option(
         felt=feeling.count(),
         feeling=feeling.sum(),
         bad=(pl.col("score") < SATISFIED_THRESHOLD).sum(),
+        bad_anyway=(pl.col("score") + pl.col("effort") < SATISFIED_THRESHOLD).sum(),
     )
     # Only a case that began after the warm-up shows whether it skipped a part. So the share that uses a part
     # is that of the ended cases which get this far, times that of such whole cases which stop here.
@@ -282,6 +309,7 @@ def _count_option(
             spread=(row["low"], row["high"]),
             is_rated=row["is_rated"],
             dissatisfied=its["bad"] / its["passages"],
+            worn_out=1 - its["bad_anyway"].value / its["bad"].value if its["bad"].value else 0.0,
             is_parallel=row["is_parallel"],
             furthest=finishing[row["rank"]] / max(ended.height, 1),
         )

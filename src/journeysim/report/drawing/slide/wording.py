@@ -11,15 +11,13 @@ from journeysim.answer.wording.figures import (
     format_npv_for_sentence,
 )
 from journeysim.language import _, translate_plural
-from journeysim.report.drawing.figures import JourneyFigures, name_part
+from journeysim.report.drawing.figures import JourneyFigures, describe_repeat_effort, name_part
 from journeysim.report.drawing.formats import format_heading
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide.content import Band, Column
 
 _FEW_CASES = 100
 _MAX_NAMED_STEPS = 4
-_MANY_REPEATS = 2
-"""From this many later contacts per case, their effort can turn a pleasant step into a bad rating."""
 _MIN_SIDE_EFFECT = 0.25
 """The headline names a change for the worse if it has this fraction of the size of the improvement."""
 
@@ -31,7 +29,10 @@ def _describe_finished(band: Band) -> str:
 
 def describe_result(band: Band, figures: JourneyFigures) -> str:
     """Return a headline that says how many customers finish, and where the worst point is."""
-    result = _describe_finished(band)
+    result, tally = _describe_finished(band), figures.tallies[0]
+    wearing = tally.find_wearing_part()
+    if wearing and tally.count_worn_out(wearing) > max(map(tally.count_upset, tally.parts)):
+        return _("{result}; repeat contacts upset more customers than any one step").format(result=result)
     if figures.worst is None:
         return result
     return _("{result}; the worst point is {point}").format(result=result, point=name_part(figures.worst))
@@ -142,11 +143,7 @@ def describe_basis(run: Run, figures: JourneyFigures, columns: Sequence[Column])
         )
     if tally.cases < _FEW_CASES:
         yield _("The run is too short for reliable counts.")
-    contacts = sum(
-        each.reached.value * each.times for part, each in tally.parts.items() if part.kind == "delay"
-    )
-    if contacts >= _MANY_REPEATS and sample.option.behaviour.effort.contact:
-        yield _("Each further contact lowers a customer's ratings.")
+    yield from describe_repeat_effort(figures)
     shown = {part.place for column in columns for part in column.parts}
     if rare := [format_heading(name) for name in figures.order if name not in shown]:
         names = _(", ").join([*rare[:_MAX_NAMED_STEPS], *"…"[: len(rare) > _MAX_NAMED_STEPS]])
