@@ -2,6 +2,7 @@
 
 import re
 import xml.etree.ElementTree as ET
+from itertools import pairwise
 
 import numpy as np
 import pytest
@@ -226,7 +227,7 @@ def test_a_pleasant_last_step_is_not_blamed_for_the_effort_of_coming_back(saved_
     names = ["meeting", "form", "papers", "signature", "keys", "payout"]
     points = {
         name: {"served_by": "clerks", "service_time": MINUTE, "next": [{"to": to, "after": "1 days"}]}
-        for name, to in zip(names, names[1:], strict=False)
+        for name, to in pairwise(names)
     }
     points["meeting"] |= {"served_by": "advisers", "service_time": "20 min"}
     points["payout"] = {"served_by": "clerks", "service_time": MINUTE}

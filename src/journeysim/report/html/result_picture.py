@@ -139,6 +139,8 @@ def _plot_bars(
             if with_intervals and effect.size and effect.low < effect.high and not math.isnan(value):
                 change = effect.after - effect.before
                 ends = [value + (end - change) * effect.display.factor for end in (effect.low, effect.high)]
+                if effect.display.is_share and not column.is_change:
+                    ends = np.clip(ends, 0, 100).tolist()
         bars.append(("" if is_reference else column.texts[row], tone or "neutral", value, tuple(ends)))
     numbers = [0.0, *(each for _text, _tone, value, ends in bars for each in (value, *ends))]
     x = make_scale(float(np.nanmin(numbers)), float(np.nanmax(numbers)))

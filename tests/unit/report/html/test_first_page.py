@@ -179,6 +179,14 @@ def test_picture_without_a_market_has_bars_of_the_deciding_result(metric, title)
     assert best.interval[0] < best.span[1] < best.interval[1]
 
 
+def test_the_range_of_a_share_ends_at_100_percent():
+    metric = "wait_within_target_fraction"
+    before = make_run(OPTIONS, {}).baseline.metrics[metric].mean
+    run = make_run(OPTIONS, {"Fifth teller": {metric: (1 - before, 0.01)}})
+    best = build_first_page(run).picture.panels[0].marks[1]
+    assert best.interval[0] < best.interval[1] == pytest.approx(best.span[1], abs=0.1)
+
+
 def test_run_without_options_has_a_table_and_no_picture():
     page = render_first_page(make_run("  Today: {}\n", {}))
     assert page.find("figure") is None
