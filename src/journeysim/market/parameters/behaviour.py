@@ -10,6 +10,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterator, Mapping
+from functools import lru_cache
 from itertools import pairwise
 from typing import Annotated, Any, Final, Literal, NamedTuple
 
@@ -530,6 +531,7 @@ def find_upper_limit(path: str) -> float:
     return math.inf
 
 
+@lru_cache(maxsize=256)
 def _find_validator(path: str) -> TypeAdapter[Any] | None:
     """Return a validator for the behaviour or map parameter at a path, or None if there is none."""
     if path in MAP_FACTOR_PATHS:
