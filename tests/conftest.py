@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import shutil
 import subprocess
@@ -30,6 +31,8 @@ settings.load_profile("same")
 # Many tests simulate a scenario twice and compare. The tests of reuse switch it on, with their own cache.
 os.environ["JOURNEYSIM_NO_REUSE"] = "1"
 
+gc.set_threshold(500_000)  # as the command line does
+
 # Pin each pytest-xdist worker, and the commands it starts, to one core. Otherwise its simulations would start
 # processes on cores that the other workers are using.
 if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):
@@ -43,6 +46,11 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if item.get_closest_marker("claims"):
             item.add_marker(pytest.mark.slow)
+
+
+def pytest_collection_finish() -> None:
+    """Exempt the imported modules and collected tests from garbage collection, which would rescan them."""
+    gc.freeze()
 
 
 @pytest.fixture(scope="session")
