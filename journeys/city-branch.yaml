@@ -24,36 +24,27 @@ segments:
   regular:
     share: 0.9                    # assumption
     priority: 2
-    patience:                     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
-      lognormal:
-        median: 19.4 min
-        sigma: 0.4
-    acceptable_wait:              # assumption: shorter than the longest wait that customers tolerate
-      lognormal:
-        median: 15 min
-        sigma: 0.4
+    # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
+    patience: {lognormal: {median: 19.4 min, sigma: 0.4}}
+    # assumption: shorter than the longest wait that customers tolerate
+    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}
     margin_per_year: 900          # assumption
   vip:
     share: 0.1                    # assumption
     priority: 1
     # No patience is set: VIPs never abandon the queue. They are called first and rarely wait long.
-    acceptable_wait:              # assumption: VIPs expect to be called immediately
-      lognormal:
-        median: 5 min
-        sigma: 0.4
+    # assumption: VIPs expect to be called immediately
+    acceptable_wait: {lognormal: {median: 5 min, sigma: 0.4}}
     margin_per_year: 9000         # assumption: 10 times the margin of a regular customer
     encounter_weight: 1.5         # assumption: VIPs value personal service
 
 needs:
   cash:                           # deposits, withdrawals and transfers
-    share:                        # assumption: 0.7 and 0.4 of the customers who do not come to complain
-      regular: 0.692
-      vip: 0.395
+    # assumption: 0.7 and 0.4 of the customers who do not come to complain
+    share: {regular: 0.692, vip: 0.395}
     start: welcome
   advice:                         # new accounts, investments and loans
-    share:
-      regular: 0.296
-      vip: 0.593
+    share: {regular: 0.296, vip: 0.593}
     start: welcome
   booked_advice:                  # by appointment only
     share: 0
@@ -76,9 +67,7 @@ arrivals:
     14:00: 42.2
     15:00: 37.9
     16:00: 18.1
-  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
-    sat: 0
-    sun: 0
+  day_of_week: {sat: 0, sun: 0}   # assumption: open Monday to Friday, with equal demand each day
   appointments:
     # 16 a day, mostly at 10:00, 11:00, 15:00 and 16:00 (FMSI: 10:00, 11:00 and 16:00 are most popular).
     file: data/city-appointments.csv
@@ -87,10 +76,7 @@ arrivals:
     need: need
     # Of 1,500 outpatients in Maryland (2013), 91% arrived early, by 24 minutes on average, and 7.7% late.
     # This normal distribution matches that mean and share. Assumption: bank customers behave similarly.
-    lateness:
-      normal:
-        mean: -20 min
-        sd: 15 min
+    lateness: {normal: {mean: -20 min, sd: 15 min}}
     no_show: 0.045                # FMSI: 4% of all bookings; another 12% are cancelled in advance
 
 staff:
@@ -116,9 +102,7 @@ staff:
         people: 1
         on: mon-fri
         hours: 12:00-14:00
-    serves:                       # every window calls VIPs first, and others if no VIP is waiting
-      - vip_line
-      - counter_line
+    serves: [vip_line, counter_line]  # every window calls VIPs first, and others if no VIP is waiting
     cost_per_hour: 60
     attentive_share: 0.8          # assumption
   supervisor:                     # back office; approves transactions above a teller's limit
@@ -137,11 +121,8 @@ staff:
         people: 1
         on: mon-fri
         hours: 12:30-13:30
-    serves:                       # complaints first, then appointments
-      - complaint_line
-      - booked_line
-      - adviser_line
-      - vip_adviser_line
+    # complaints first, then appointments
+    serves: [complaint_line, booked_line, adviser_line, vip_adviser_line]
     cost_per_hour: 90
     attentive_share: 0.9          # assumption
   vip_window:
@@ -160,9 +141,7 @@ staff:
         people: 1
         on: mon-fri
         hours: 12:00-12:30
-    serves:
-      - vip_adviser_line
-      - adviser_line
+    serves: [vip_adviser_line, adviser_line]
     cost_per_hour: 90
     attentive_share: 0.9
 
@@ -190,39 +169,24 @@ touchpoints:
     stage: Arrive
     action: Tells the greeter what they need
     queue: door
-    service_time:                 # assumption
-      exponential:
-        mean: 0.5 min
+    service_time: {exponential: {mean: 0.5 min}}  # assumption
     kano: attractive              # a greeting delights customers, but they do not miss it
     blame: staff
     moment_of_truth: true         # the first impression
     next:
-      - to: complaint_room
-        when:
-          need: complaint
-      - to: appointment
-        when:
-          need: booked_advice
-      - to: vip_counter
-        when:
-          segment: vip
-      - name: cash                # assumption: 60% can be persuaded to use a machine
-        to:
-          kiosk: 0.6
-          counter: 0.4
-        when:
-          need: cash
-      - to: counter
+      - {to: complaint_room, when: {need: complaint}}
+      - {to: appointment, when: {need: booked_advice}}
+      - {to: vip_counter, when: {segment: vip}}
+      # assumption: 60% can be persuaded to use a machine
+      - {name: cash, to: {kiosk: 0.6, counter: 0.4}, when: {need: cash}}
+      - {to: counter}
 
   kiosk:
     stage: Transact
     action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
-    service_time:                 # assumption
-      gamma:
-        mean: 3 min
-        cv: 0.7
+    service_time: {gamma: {mean: 3 min, cv: 0.7}}  # assumption
     failure_rate: 0.08            # assumption: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
@@ -235,34 +199,18 @@ touchpoints:
     queue: counter_line
     service_time:                 # assumption
       by_need:
-        cash:
-          gamma:
-            mean: 5 min
-            cv: 0.7
-        other:
-          gamma:
-            mean: 9 min
-            cv: 0.7
+        cash: {gamma: {mean: 5 min, cv: 0.7}}
+        other: {gamma: {mean: 9 min, cv: 0.7}}
     blame: staff
     moment_of_truth: true
     next:
-      - name: cash_approval       # assumption: 15% exceed the teller's limit; the teller waits
-        to: approval
-        when:
-          need: cash
-        probability: 0.15
-        keep_server: true
-      - name: account_approval    # assumption: 40% open an account
-        to: approval
-        when:
-          need: advice
-        probability: 0.4
-        keep_server: true
-      - to: adviser               # assumption: 50% of the customers who need advice go on to an adviser
-        when:
-          need: advice
-        probability: 0.5
-      - to: leave
+      # assumption: 15% exceed the teller's limit; the teller waits
+      - {name: cash_approval, to: approval, when: {need: cash}, probability: 0.15, keep_server: true}
+      # assumption: 40% open an account
+      - {name: account_approval, to: approval, when: {need: advice}, probability: 0.4, keep_server: true}
+      # assumption: 50% of the customers who need advice go on to an adviser
+      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: leave}
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
@@ -271,109 +219,68 @@ touchpoints:
     queue: vip_line
     service_time:
       by_need:
-        cash:
-          gamma:
-            mean: 5 min
-            cv: 0.7
-        other:
-          gamma:
-            mean: 9 min
-            cv: 0.7
+        cash: {gamma: {mean: 5 min, cv: 0.7}}
+        other: {gamma: {mean: 9 min, cv: 0.7}}
     blame: staff
     moment_of_truth: true
     next:
-      - name: cash_approval
-        to: approval
-        when:
-          need: cash
-        probability: 0.15
-        keep_server: true
-      - name: account_approval
-        to: approval
-        when:
-          need: advice
-        probability: 0.4
-        keep_server: true
-      - to: vip_adviser
-        when:
-          need: advice
-        probability: 0.5
-      - to: leave
+      - {name: cash_approval, to: approval, when: {need: cash}, probability: 0.15, keep_server: true}
+      - {name: account_approval, to: approval, when: {need: advice}, probability: 0.4, keep_server: true}
+      - {to: vip_adviser, when: {need: advice}, probability: 0.5}
+      - {to: leave}
 
   approval:                       # the supervisor checks the screen and the form, then signs
     stage: Transact
     action: Waits for the supervisor to sign
     lane: back
     queue: approval_line
-    service_time:                 # assumption
-      gamma:
-        mean: 2.5 min
-        cv: 0.5
+    service_time: {gamma: {mean: 2.5 min, cv: 0.5}}  # assumption
     kano: must_be
     blame: product
     next:                         # the same routing as after the counter
-      - to: vip_adviser
-        when:
-          segment: vip
-          need: advice
-        probability: 0.5
-      - to: adviser
-        when:
-          need: advice
-        probability: 0.5
-      - to: leave
+      - {to: vip_adviser, when: {segment: vip, need: advice}, probability: 0.5}
+      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: leave}
 
   adviser:
     stage: Advise
     action: Talks to an adviser
     channel: desk
     queue: adviser_line
-    service_time:                 # assumption
-      gamma:
-        mean: 12 min
-        cv: 0.7
+    service_time: {gamma: {mean: 12 min, cv: 0.7}}  # assumption
     blame: product
     moment_of_truth: true
     next:
-      - to: form_check
+      - {to: form_check}
 
   vip_adviser:
     stage: Advise
     action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
-    service_time:
-      gamma:
-        mean: 12 min
-        cv: 0.7
+    service_time: {gamma: {mean: 12 min, cv: 0.7}}
     blame: product
     moment_of_truth: true
     next:
-      - to: form_check
+      - {to: form_check}
 
   appointment:                    # the same advisers, with reserved time
     stage: Advise
     action: Meets the adviser as booked
     channel: desk
     queue: booked_line
-    service_time:                 # assumption
-      gamma:
-        mean: 30 min
-        cv: 0.4
+    service_time: {gamma: {mean: 30 min, cv: 0.4}}  # assumption
     blame: product
     moment_of_truth: true
     next:
-      - to: form_check
+      - {to: form_check}
 
   complaint_room:
     stage: Complain
     action: Explains what went wrong
     channel: desk
     queue: complaint_line
-    service_time:                 # assumption
-      gamma:
-        mean: 15 min
-        cv: 0.6
+    service_time: {gamma: {mean: 15 min, cv: 0.6}}  # assumption
     kano: must_be                 # customers expect to be heard, as a minimum
     blame: staff
     moment_of_truth: true
@@ -382,10 +289,7 @@ touchpoints:
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     action: Waits while the form is checked
     lane: back
-    service_time:
-      lognormal:
-        mean: 3 min
-        cv: 0.5
+    service_time: {lognormal: {mean: 3 min, cv: 0.5}}
     kano: must_be
     blame: product
 

@@ -11,8 +11,7 @@ journey: Fraud claims
 description: Fraud claims wait in the back office while customers call to ask about them.
 currency: EUR
 
-hours:
-  mon-fri: 09:00-17:00
+hours: {mon-fri: 09:00-17:00}
 
 arrivals:
   per_hour: 15                    # 120 calls a day, without the status enquiries
@@ -20,13 +19,8 @@ arrivals:
 segments:
   cardholders:
     share: 1
-    patience:                     # on the phone
-      exponential:
-        mean: 5 min
-    acceptable_wait:
-      lognormal:
-        median: 2 min
-        sigma: 0.5
+    patience: {exponential: {mean: 5 min}}  # on the phone
+    acceptable_wait: {lognormal: {median: 2 min, sigma: 0.5}}
     margin_per_year: 350
 
 needs:
@@ -37,29 +31,16 @@ needs:
     share: 0.135                  # 16 claims a day
     start: report
     promised_within: 15 working days
-    deadline:
-      after: 35 working days
-      outcome: refunded unchecked
+    deadline: {after: 35 working days, outcome: refunded unchecked}
 
 outcomes:
-  refunded:
-    kind: success
-    score: 0.3
-  rejected:
-    kind: loss
-    score: -0.6
-  refunded unchecked:             # the bank pays because it has run out of time
-    kind: loss
+  refunded: {kind: success, score: 0.3}
+  rejected: {kind: loss, score: -0.6}
+  refunded unchecked: {kind: loss}  # the bank pays because it has run out of time
 
 staff:
-  agents:
-    count: 3
-    serves: [calls]
-    cost_per_hour: 26
-  investigators:
-    count: 2
-    serves: [claim_files]
-    cost_per_hour: 38
+  agents: {count: 3, serves: [calls], cost_per_hour: 26}
+  investigators: {count: 2, serves: [claim_files], cost_per_hour: 38}
 
 queues:
   calls: {}
@@ -71,27 +52,18 @@ touchpoints:
     action: Asks about an account
     channel: phone
     queue: calls
-    service_time:
-      gamma:
-        mean: 5 min
-        cv: 0.7
+    service_time: {gamma: {mean: 5 min, cv: 0.7}}
 
   report:
     stage: Claim
     action: Reports a payment as fraud
     channel: phone
     queue: calls
-    service_time:
-      gamma:
-        mean: 10 min
-        cv: 0.5
+    service_time: {gamma: {mean: 10 min, cv: 0.5}}
     next:
       - name: claim
         to: investigate           # no `after`: the time to a decision follows from the staffing
-        acceptable_wait:
-          lognormal:
-            median: 14 days
-            sigma: 0.5
+        acceptable_wait: {lognormal: {median: 14 days, sigma: 0.5}}
         status_enquiries:
           to: status
           per_week: [0.2, 0.5, 1] # calls per customer in the first week, the second, and each later one
@@ -101,10 +73,7 @@ touchpoints:
     action: Asks what has become of the claim
     channel: phone
     queue: calls
-    service_time:
-      gamma:
-        mean: 4 min
-        cv: 0.5
+    service_time: {gamma: {mean: 4 min, cv: 0.5}}
 
   investigate:
     stage: Decide
@@ -113,27 +82,18 @@ touchpoints:
     without_customer: true
     queue: claim_files
     starting_backlog: 200
-    service_time:
-      gamma:
-        mean: 75 min
-        cv: 0.5
+    service_time: {gamma: {mean: 75 min, cv: 0.5}}
     in_parallel: [merchant]
     next:
-      - to: leave
-        outcome: rejected
-        probability: 0.25
-      - to: leave
-        outcome: refunded
+      - {to: leave, outcome: rejected, probability: 0.25}
+      - {to: leave, outcome: refunded}
 
   merchant:                       # no queue: the reply takes calendar time, and none of our staff
     stage: Decide
     action: Waits for the merchant's reply
     lane: back
     without_customer: true
-    service_time:
-      lognormal:
-        mean: 5 days
-        cv: 0.5
+    service_time: {lognormal: {mean: 5 days, cv: 0.5}}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -8,34 +8,22 @@
 journey: Classic bank
 description: The textbook bank, with four tellers, one cash machine and queues of limited length.
 
-hours:                            # assumption: the textbook model has no closing time
-  open: 09:00
-  close: 17:00
-  at_close: serve
+hours: {open: 09:00, close: 17:00, at_close: serve}  # assumption: the textbook model has no closing time
 
 segments:
   customer:                       # a single segment, whose customers never abandon the queue
     share: 1
 
 needs:
-  cash:
-    share: 0.5
-    start: machine
-  counter_business:
-    share: 0.5
-    start: teller
+  cash: {share: 0.5, start: machine}
+  counter_business: {share: 0.5, start: teller}
 
 arrivals:
   per_hour: 45                    # assumption: 3 customers every 4 minutes
 
 staff:
-  machines:
-    count: 1
-    serves: [machine_line]
-    kind: machine
-  tellers:
-    count: 4
-    serves: [teller_line]
+  machines: {count: 1, serves: [machine_line], kind: machine}
+  tellers: {count: 4, serves: [teller_line]}
 
 queues:
   machine_line:
@@ -49,22 +37,14 @@ touchpoints:
     action: Uses the cash machine
     channel: self-service
     queue: machine_line
-    service_time:                 # assumption
-      triangular:
-        low: 0.8 min
-        mode: 1 min
-        high: 1.3 min
+    service_time: {triangular: {low: 0.8 min, mode: 1 min, high: 1.3 min}}  # assumption
 
   teller:
     stage: Transact
     action: Sees a teller
     channel: counter
     queue: teller_line
-    service_time:
-      triangular:
-        low: 2.5 min
-        mode: 6 min
-        high: 11 min
+    service_time: {triangular: {low: 2.5 min, mode: 6 min, high: 11 min}}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

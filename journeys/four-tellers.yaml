@@ -18,19 +18,11 @@ hours:
 segments:
   customer:
     share: 1
-    patience:
-      lognormal:
-        median: 19.4 min
-        sigma: 0.4
-    acceptable_wait:
-      lognormal:
-        median: 15 min
-        sigma: 0.4
+    patience: {lognormal: {median: 19.4 min, sigma: 0.4}}
+    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}
 
 needs:
-  cash:
-    share: 1
-    start: counter
+  cash: {share: 1, start: counter}
 
 arrivals:
   volume_factor: 0.65             # the share of the city branch's walk-ins who reach the counter
@@ -43,9 +35,7 @@ arrivals:
     14:00: 42.2
     15:00: 37.9
     16:00: 18.1
-  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
-    sat: 0
-    sun: 0
+  day_of_week: {sat: 0, sun: 0}   # assumption: open Monday to Friday, with equal demand each day
 
 staff:
   tellers:
@@ -63,10 +53,7 @@ touchpoints:
     action: Queues and sees a teller
     channel: counter
     queue: line
-    service_time:
-      gamma:
-        mean: 5 min
-        cv: 0.7
+    service_time: {gamma: {mean: 5 min, cv: 0.7}}
     blame: staff
     moment_of_truth: true
 

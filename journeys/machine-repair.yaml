@@ -7,31 +7,22 @@
 journey: Machine repair
 description: The textbook repair problem, in which two mechanics maintain ten machines.
 
-hours:                            # never closes, so broken machines carry over to the next day
-  open: 00:00
-  close: 24:00
+hours: {open: 00:00, close: 24:00}  # never closes, so broken machines carry over to the next day
 
 segments:
   machine:
     share: 1
 
 needs:
-  repair:
-    share: 1
-    start: workshop
+  repair: {share: 1, start: workshop}
 
 arrivals:
   population:                     # a fixed number of machines that keep returning for repair
     count: 10
-    back_after:                   # time until a repaired machine breaks down again
-      exponential:
-        mean: 5 h
+    back_after: {exponential: {mean: 5 h}}  # time until a repaired machine breaks down again
 
 staff:
-  mechanics:
-    count: 2
-    serves: [broken_machines]
-    cost_per_hour: 40
+  mechanics: {count: 2, serves: [broken_machines], cost_per_hour: 40}
 
 queues:
   broken_machines: {}
@@ -41,9 +32,7 @@ touchpoints:
     stage: Repair
     action: Is repaired by a mechanic
     queue: broken_machines
-    service_time:
-      exponential:
-        mean: 1 h
+    service_time: {exponential: {mean: 1 h}}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -22,46 +22,30 @@ segments:
   regular:
     share: 0.9                    # assumption
     priority: 2
-    patience:                     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
-      lognormal:
-        median: 19.4 min
-        sigma: 0.4
-    acceptable_wait:              # assumption: shorter than the longest wait that customers tolerate
-      lognormal:
-        median: 15 min
-        sigma: 0.4
+    # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
+    patience: {lognormal: {median: 19.4 min, sigma: 0.4}}
+    # assumption: shorter than the longest wait that customers tolerate
+    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}
     margin_per_year: 900          # assumption
   vip:
     share: 0.1                    # assumption
     priority: 1
     # No patience is set: VIPs never abandon the queue. They are called first and rarely wait long.
-    acceptable_wait:              # assumption: VIPs expect to be called immediately
-      lognormal:
-        median: 5 min
-        sigma: 0.4
+    # assumption: VIPs expect to be called immediately
+    acceptable_wait: {lognormal: {median: 5 min, sigma: 0.4}}
     margin_per_year: 9000         # assumption: 10 times the margin of a regular customer
 
 needs:
   cash:                           # deposits, withdrawals and transfers
-    share:                        # assumption
-      regular: 0.7
-      vip: 0.4
+    share: {regular: 0.7, vip: 0.4}  # assumption
     start: welcome
   advice:                         # new accounts, investments and loans
-    share:
-      regular: 0.3
-      vip: 0.6
+    share: {regular: 0.3, vip: 0.6}
     start: welcome
 
 arrivals:
-  per_hour:                       # assumption: 316 a day, with a peak at lunch
-    09:00: 22
-    10:00: 34
-    11:30: 62
-    13:30: 34
-  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
-    sat: 0
-    sun: 0
+  per_hour: {09:00: 22, 10:00: 34, 11:30: 62, 13:30: 34}  # assumption: 316 a day, with a peak at lunch
+  day_of_week: {sat: 0, sun: 0}   # assumption: open Monday to Friday, with equal demand each day
 
 staff:
   greeters:
@@ -75,20 +59,14 @@ staff:
     kind: machine
     cost_per_hour: 12
   tellers:
-    count:                        # assumption: 4 all day, split into periods so that an option can change one
-      09:00: 4
-      11:30: 4
-      13:30: 4
-    serves:                       # every window calls VIPs first, and others if no VIP is waiting
-      - vip_line
-      - counter_line
+    # assumption: 4 all day, split into periods so that an option can change one
+    count: {09:00: 4, 11:30: 4, 13:30: 4}
+    serves: [vip_line, counter_line]  # every window calls VIPs first, and others if no VIP is waiting
     cost_per_hour: 60
     attentive_share: 0.8          # assumption
   advisers:
     count: 2                      # assumption: 3 advisers, one of whom works at the VIP window
-    serves:
-      - adviser_line
-      - vip_adviser_line
+    serves: [adviser_line, vip_adviser_line]
     cost_per_hour: 90
     attentive_share: 0.9          # assumption
   vip_window:
@@ -96,9 +74,7 @@ staff:
     # 4 counter windows. Today this window handles no counter business, however long the
     # counter queue is.
     count: 1
-    serves:
-      - vip_adviser_line
-      - adviser_line
+    serves: [vip_adviser_line, adviser_line]
     cost_per_hour: 90
     attentive_share: 0.9
 
@@ -119,33 +95,22 @@ touchpoints:
     stage: Arrive
     action: Tells the greeter what they need
     queue: door
-    service_time:                 # assumption
-      exponential:
-        mean: 0.5 min
+    service_time: {exponential: {mean: 0.5 min}}  # assumption
     kano: attractive              # a greeting delights customers, but they do not miss it
     blame: staff
     moment_of_truth: true         # the first impression
     next:
-      - to: vip_counter
-        when:
-          segment: vip
-      - name: cash                # assumption: 60% can be persuaded to use a machine
-        to:
-          kiosk: 0.6
-          counter: 0.4
-        when:
-          need: cash
-      - to: counter
+      - {to: vip_counter, when: {segment: vip}}
+      # assumption: 60% can be persuaded to use a machine
+      - {name: cash, to: {kiosk: 0.6, counter: 0.4}, when: {need: cash}}
+      - {to: counter}
 
   kiosk:
     stage: Transact
     action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
-    service_time:                 # assumption
-      gamma:
-        mean: 3 min
-        cv: 0.7
+    service_time: {gamma: {mean: 3 min, cv: 0.7}}  # assumption
     failure_rate: 0.08            # assumption: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
@@ -158,22 +123,14 @@ touchpoints:
     queue: counter_line
     service_time:                 # assumption
       by_need:
-        cash:
-          gamma:
-            mean: 5 min
-            cv: 0.7
-        advice:
-          gamma:
-            mean: 9 min
-            cv: 0.7
+        cash: {gamma: {mean: 5 min, cv: 0.7}}
+        advice: {gamma: {mean: 9 min, cv: 0.7}}
     blame: staff
     moment_of_truth: true
     next:
-      - to: adviser               # assumption: 50% of the customers who need advice go on to an adviser
-        when:
-          need: advice
-        probability: 0.5
-      - to: leave
+      # assumption: 50% of the customers who need advice go on to an adviser
+      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: leave}
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
@@ -182,59 +139,41 @@ touchpoints:
     queue: vip_line
     service_time:
       by_need:
-        cash:
-          gamma:
-            mean: 5 min
-            cv: 0.7
-        advice:
-          gamma:
-            mean: 9 min
-            cv: 0.7
+        cash: {gamma: {mean: 5 min, cv: 0.7}}
+        advice: {gamma: {mean: 9 min, cv: 0.7}}
     blame: staff
     moment_of_truth: true
     next:
-      - to: vip_adviser
-        when:
-          need: advice
-        probability: 0.5
-      - to: leave
+      - {to: vip_adviser, when: {need: advice}, probability: 0.5}
+      - {to: leave}
 
   adviser:
     stage: Advise
     action: Talks to an adviser
     channel: desk
     queue: adviser_line
-    service_time:                 # assumption
-      gamma:
-        mean: 12 min
-        cv: 0.7
+    service_time: {gamma: {mean: 12 min, cv: 0.7}}  # assumption
     blame: product
     moment_of_truth: true
     next:
-      - to: form_check
+      - {to: form_check}
 
   vip_adviser:
     stage: Advise
     action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
-    service_time:
-      gamma:
-        mean: 12 min
-        cv: 0.7
+    service_time: {gamma: {mean: 12 min, cv: 0.7}}
     blame: product
     moment_of_truth: true
     next:
-      - to: form_check
+      - {to: form_check}
 
   form_check:                     # assumption: head office checks the signed form while the
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     action: Waits while the form is checked
     lane: back
-    service_time:
-      lognormal:
-        mean: 3 min
-        cv: 0.5
+    service_time: {lognormal: {mean: 3 min, cv: 0.5}}
     kano: must_be
     blame: product
 

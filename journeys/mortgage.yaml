@@ -11,8 +11,7 @@ journey: Mortgage across app, phone and branch
 description: Customers apply for a mortgage in the app, wait for a credit decision and sign in the branch.
 currency: EUR
 
-hours:
-  mon-fri: 09:00-17:00
+hours: {mon-fri: 09:00-17:00}
 
 arrivals:
   per_hour: 2.5                   # 20 new applications a day, which generate the later contacts
@@ -20,19 +19,12 @@ arrivals:
 segments:
   applicants:
     share: 1
-    patience:                     # applies to queues, both on the phone and in the branch
-      exponential:
-        mean: 20 min
-    acceptable_wait:
-      lognormal:
-        median: 8 min
-        sigma: 0.5
+    patience: {exponential: {mean: 20 min}}  # applies to queues, both on the phone and in the branch
+    acceptable_wait: {lognormal: {median: 8 min, sigma: 0.5}}
     margin_per_year: 300          # accounts and cards; the mortgage itself is the value of `signed`
 
 needs:
-  mortgage:
-    share: 1
-    start: apply
+  mortgage: {share: 1, start: apply}
 
 outcomes:
   signed:
@@ -46,18 +38,9 @@ outcomes:
     kind: loss
 
 staff:
-  phone_advisers:
-    count: 3
-    serves: [advice_line, call_list]
-    cost_per_hour: 45
-  underwriters:
-    count: 2
-    serves: [credit_files]
-    cost_per_hour: 50
-  branch_advisers:
-    count: 2
-    serves: [signing_desk]
-    cost_per_hour: 50
+  phone_advisers: {count: 3, serves: [advice_line, call_list], cost_per_hour: 45}
+  underwriters: {count: 2, serves: [credit_files], cost_per_hour: 50}
+  branch_advisers: {count: 2, serves: [signing_desk], cost_per_hour: 50}
 
 queues:
   advice_line:
@@ -76,103 +59,63 @@ touchpoints:
     stage: Apply
     action: Fills in the form in the app
     channel: app
-    service_time:
-      gamma:
-        mean: 15 min
-        cv: 0.4
+    service_time: {gamma: {mean: 15 min, cv: 0.4}}
     next:
-      - name: stops
-        to: leave
-        outcome: not submitted
-        probability: 0.2
+      - {name: stops, to: leave, outcome: not submitted, probability: 0.2}
       - name: submitted
         to: advice
         after: 2 working days
-        patience:
-          exponential:
-            mean: 60 days
-        acceptable_wait:
-          lognormal:
-            median: 5 days
-            sigma: 0.5
+        patience: {exponential: {mean: 60 days}}
+        acceptable_wait: {lognormal: {median: 5 days, sigma: 0.5}}
 
   advice:
     stage: Advise
     action: Talks through rates and terms
     channel: phone
     queue: advice_line
-    service_time:
-      gamma:
-        mean: 35 min
-        cv: 0.4
+    service_time: {gamma: {mean: 35 min, cv: 0.4}}
     moment_of_truth: true
     next:
-      - name: loses_interest
-        to: leave
-        outcome: not interested
-        probability: 0.1
+      - {name: loses_interest, to: leave, outcome: not interested, probability: 0.1}
       - name: decision
         to: credit_check
         after: 15 working days
-        patience:                 # other banks make competing offers in the meantime
-          exponential:
-            mean: 60 days
-        acceptable_wait:
-          lognormal:
-            median: 14 days
-            sigma: 0.5
+        patience: {exponential: {mean: 60 days}}  # other banks make competing offers in the meantime
+        acceptable_wait: {lognormal: {median: 14 days, sigma: 0.5}}
 
   credit_check:
     stage: Decide
     action: Waits for the credit decision
     lane: back
     queue: credit_files
-    service_time:
-      gamma:
-        mean: 60 min
-        cv: 0.4
+    service_time: {gamma: {mean: 60 min, cv: 0.4}}
     cost: 150                     # credit report and valuation
     next:
-      - to: decision_call
+      - {to: decision_call}
 
   decision_call:
     stage: Decide
     action: Hears the decision
     channel: phone
     queue: call_list
-    service_time:
-      gamma:
-        mean: 8 min
-        cv: 0.5
+    service_time: {gamma: {mean: 8 min, cv: 0.5}}
     moment_of_truth: true
     next:
-      - name: refused
-        to: leave
-        outcome: declined
-        probability: 0.2
+      - {name: refused, to: leave, outcome: declined, probability: 0.2}
       - name: offer
         to: signing
         after: 5 working days
-        patience:
-          exponential:
-            mean: 120 days
-        acceptable_wait:
-          lognormal:
-            median: 14 days
-            sigma: 0.5
+        patience: {exponential: {mean: 120 days}}
+        acceptable_wait: {lognormal: {median: 14 days, sigma: 0.5}}
 
   signing:
     stage: Sign
     action: Signs the contract
     channel: branch
     queue: signing_desk
-    service_time:
-      gamma:
-        mean: 45 min
-        cv: 0.3
+    service_time: {gamma: {mean: 45 min, cv: 0.3}}
     next:
-      - to: leave
-        outcome: signed
+      - {to: leave, outcome: signed}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -28,25 +28,14 @@ hours:
 segments:
   employed:
     share: 0.8                    # assumption, as is the other segment's share
-    patience:                     # call log: regular calls, treating answered calls as censored
-      lognormal:
-        median: 450 s
-        sigma: 1.997
-    acceptable_wait:              # assumption
-      lognormal:
-        median: 3 min
-        sigma: 0.5
+    # call log: regular calls, treating answered calls as censored
+    patience: {lognormal: {median: 450 s, sigma: 1.997}}
+    acceptable_wait: {lognormal: {median: 3 min, sigma: 0.5}}  # assumption
     margin_per_year: 900          # assumption
   self_employed:                  # more documents: 3 years of accounts instead of a payslip
     share: 0.2
-    patience:
-      lognormal:
-        median: 450 s
-        sigma: 1.997
-    acceptable_wait:
-      lognormal:
-        median: 3 min
-        sigma: 0.5
+    patience: {lognormal: {median: 450 s, sigma: 1.997}}
+    acceptable_wait: {lognormal: {median: 3 min, sigma: 0.5}}
     margin_per_year: 900
 
 needs:
@@ -58,42 +47,24 @@ needs:
     start: application
 
 outcomes:                         # no values: the log has none, and margin_per_year covers the mortgage
-  signed:
-    kind: success
-  never got through:
-    kind: loss
+  signed: {kind: success}
+  never got through: {kind: loss}
 
 arrivals:
   # New applications, which generate all later contacts. The mean of 30 a day is an assumption for a centre of
   # this size. The daily and weekly profile follows the first activity of each case in the log.
-  per_hour:
-    08:00: 3.4
-    12:00: 3.7
-    15:00: 1.8
-  day_of_week:
-    mon: 1.31
-    tue: 1.03
-    wed: 0.93
-    thu: 0.93
-    fri: 0.79
-    sat: 0.53
-    sun: 0
+  per_hour: {08:00: 3.4, 12:00: 3.7, 15:00: 1.8}
+  day_of_week: {mon: 1.31, tue: 1.03, wed: 0.93, thu: 0.93, fri: 0.79, sat: 0.53, sun: 0}
 
 staff:                            # assumption: enough staff to keep waits on the phone short
   advisers:                       # handle applications, valuation results and signing
-    count:
-      08:00: 4
-      15:00: 3
-    serves:
-      - application_line
-      - adviser_list
+    count: {08:00: 4, 15:00: 3}
+    serves: [application_line, adviser_list]
     cost_per_hour: 55             # assumption, like all costs
     attentive_share: 0.9          # assumption
   agents:                         # phone agents: incoming calls take priority over outgoing calls
     count: 2
-    serves:
-      - help_line
-      - call_list
+    serves: [help_line, call_list]
     cost_per_hour: 35
     attentive_share: 0.8          # assumption: the same as at the counters of city-branch.yaml
   file_checkers:                  # back-office staff, on whom every case depends
@@ -127,55 +98,40 @@ touchpoints:
     channel: phone
     queue: application_line
     if_abandoned: dials_again
-    service_time:                 # log: first contact, including the offer
-      gamma:
-        mean: 11.9 min
-        cv: 0.87
+    service_time: {gamma: {mean: 11.9 min, cv: 0.87}}  # log: first contact, including the offer
     blame: staff
     moment_of_truth: true
     next:
       - name: question            # log: 26% talk to the bank again before their documents arrive
         to: asks_about_offer
         probability: 0.264
-        after:                    # log: time from the first contact to the second
-          lognormal:
-            median: 1.61 days
-            sigma: 1.04
+        after: {lognormal: {median: 1.61 days, sigma: 1.04}}  # log: time from the first contact to the second
       - to: file_check
-        after:                    # log: time from the first contact until documents arrive
-          lognormal:
-            median: 7.42 days
-            sigma: 0.69
+        # log: time from the first contact until documents arrive
+        after: {lognormal: {median: 7.42 days, sigma: 0.69}}
 
   dials_again:                    # the customer hung up before the call was answered
     stage: Apply
     action: Hangs up and dials again
     channel: phone
-    service_time:
-      constant: 10 s
+    service_time: {constant: 10 s}
     next:
       - to: application           # assumption: 70% try again the next day; the others are lost
         probability: 0.7
         after: 1 day
-      - to: leave
-        outcome: never got through
+      - {to: leave, outcome: never got through}
 
   asks_about_offer:
     stage: Apply
     action: Calls to ask about the offer
     channel: phone
     queue: help_line
-    service_time:                 # log: a call on a later day
-      lognormal:
-        mean: 6.8 min
-        cv: 1.33
+    service_time: {lognormal: {mean: 6.8 min, cv: 1.33}}  # log: a call on a later day
     blame: product
     next:
       - to: file_check
-        after:                    # log: time from the last of several contacts until documents arrive
-          lognormal:
-            median: 5.70 days
-            sigma: 0.98
+        # log: time from the last of several contacts until documents arrive
+        after: {lognormal: {median: 5.70 days, sigma: 0.98}}
 
   # The documents have arrived. The back office checks the file, and then the customer is told whether
   # anything is missing. The check and the call count as one contact.
@@ -185,117 +141,83 @@ touchpoints:
     action: Waits while the file is checked
     lane: back
     queue: file_tray
-    service_time:                 # log: file check
-      gamma:
-        mean: 11.4 min
-        cv: 1.28
+    service_time: {gamma: {mean: 11.4 min, cv: 1.28}}  # log: file check
     kano: must_be
     blame: product
     next:
       - name: incomplete_self_employed
         to: missing_call          # assumption: 80%, compared with 64.6% of all customers in the log
-        when:
-          segment: self_employed
+        when: {segment: self_employed}
         probability: 0.8
       - name: incomplete
         to: missing_call          # log: 64.6% of first checks overall, which implies 60.8% for this segment
-        when:
-          segment: employed
+        when: {segment: employed}
         probability: 0.608
-      - to: complete_call
+      - {to: complete_call}
 
   missing_call:
     stage: Papers
     action: Hears that a document is missing
     channel: phone
     queue: call_list
-    service_time:                 # log: call about missing documents
-      lognormal:
-        mean: 6.9 min
-        cv: 1.15
-    wrap_up:                      # assumption: writing the letter that lists the missing documents
-      constant: 2 min
+    service_time: {lognormal: {mean: 6.9 min, cv: 1.15}}  # log: call about missing documents
+    wrap_up: {constant: 2 min}    # assumption: writing the letter that lists the missing documents
     blame: product
     moment_of_truth: true
     next:
       - name: reminder_too_late   # log: 26% of incomplete checks need more than one call. Here, the customer
         to: late_reminder_call    # calls after receiving the reminder to ask what to do.
         probability: 0.263
-        after:                    # log: time between calls about missing documents
-          lognormal:
-            median: 2.14 days
-            sigma: 1.30
+        # log: time between calls about missing documents
+        after: {lognormal: {median: 2.14 days, sigma: 1.30}}
       - name: copy_lost           # assumption: 20% of copies are lost before they reach the file
         to: lost_copy_call
         probability: 0.2
-        after:                    # assumption: the customer calls after a week without news
-          gamma:
-            mean: 7 days
-            cv: 0.4
+        after: {gamma: {mean: 7 days, cv: 0.4}}  # assumption: the customer calls after a week without news
       - to: recheck
-        after:                    # log: time from the last call about missing documents to the next check
-          lognormal:
-            median: 0.79 days
-            sigma: 1.37
+        # log: time from the last call about missing documents to the next check
+        after: {lognormal: {median: 0.79 days, sigma: 1.37}}
 
   late_reminder_call:
     stage: Papers
     action: Is reminded after the deadline
     channel: phone
     queue: help_line
-    service_time:                 # log: call about missing documents
-      lognormal:
-        mean: 6.9 min
-        cv: 1.15
+    service_time: {lognormal: {mean: 6.9 min, cv: 1.15}}  # log: call about missing documents
     blame: staff
     next:
       - name: and_again           # log: 1.40 calls per incomplete check
         to: late_reminder_call
         probability: 0.34
-        after:
-          lognormal:
-            median: 2.14 days
-            sigma: 1.30
+        after: {lognormal: {median: 2.14 days, sigma: 1.30}}
       - to: recheck
-        after:
-          lognormal:
-            median: 0.79 days
-            sigma: 1.37
+        after: {lognormal: {median: 0.79 days, sigma: 1.37}}
 
   lost_copy_call:                 # "I sent it a week ago." The customer sends the copy again
     stage: Papers
     action: Sends a lost copy again
     channel: phone
     queue: help_line
-    service_time:                 # assumption: the same as a call about missing documents
-      lognormal:
-        mean: 6.9 min
-        cv: 1.15
+    # assumption: the same as a call about missing documents
+    service_time: {lognormal: {mean: 6.9 min, cv: 1.15}}
     blame: staff
     moment_of_truth: true
     next:
       - to: recheck
-        after:
-          lognormal:
-            median: 0.79 days
-            sigma: 1.37
+        after: {lognormal: {median: 0.79 days, sigma: 1.37}}
 
   recheck:
     stage: Papers
     action: Waits for a second check
     lane: back
     queue: file_tray
-    service_time:                 # log: file check
-      gamma:
-        mean: 11.4 min
-        cv: 1.28
+    service_time: {gamma: {mean: 11.4 min, cv: 1.28}}  # log: file check
     kano: must_be
     blame: product
     next:
-      - name: still_incomplete    # log: 41.5% of second and later checks
-        to: missing_call
-        probability: 0.415
-      - to: complete_call
+      # log: 41.5% of second and later checks
+      - {name: still_incomplete, to: missing_call, probability: 0.415}
+      - {to: complete_call}
 
   # The file is complete: the house is valued and the contract is signed. The loan log has neither step.
 
@@ -304,78 +226,52 @@ touchpoints:
     action: Hears that the file is complete
     channel: phone
     queue: call_list
-    service_time:                 # assumption
-      gamma:
-        mean: 3 min
-        cv: 0.5
+    service_time: {gamma: {mean: 3 min, cv: 0.5}}  # assumption
     blame: staff
     next:
       - name: no_valuation        # assumption: the other bank's valuation is accepted in 30% of cases
         to: signature
-        when:
-          need: refinance
+        when: {need: refinance}
         probability: 0.3
-        after:
-          gamma:
-            mean: 7 days
-            cv: 0.4
+        after: {gamma: {mean: 7 days, cv: 0.4}}
       - to: valuation_call
-        after:                    # assumption: time for the valuer's visit and report
-          gamma:
-            mean: 8 days
-            cv: 0.4
+        after: {gamma: {mean: 8 days, cv: 0.4}}  # assumption: time for the valuer's visit and report
 
   valuation_call:
     stage: Decide
     action: Hears the valuation of the house
     channel: phone
     queue: adviser_list
-    service_time:                 # log: a call on a later day
-      lognormal:
-        mean: 6.8 min
-        cv: 1.33
+    service_time: {lognormal: {mean: 6.8 min, cv: 1.33}}  # log: a call on a later day
     failure_rate: 0.1             # assumption: the house is worth less than the amount requested
     if_failed: lower_offer
     blame: product
     next:
       - to: signature
-        after:
-          gamma:
-            mean: 7 days
-            cv: 0.4
+        after: {gamma: {mean: 7 days, cv: 0.4}}
 
   lower_offer:                    # in the same call
     stage: Decide
     action: Is offered a smaller loan
     channel: phone
     queue: adviser_list
-    service_time:                 # assumption: takes as long as the first offer
-      gamma:
-        mean: 11.9 min
-        cv: 0.87
+    service_time: {gamma: {mean: 11.9 min, cv: 0.87}}  # assumption: takes as long as the first offer
     blame: product
     next:
       - to: signature
-        after:
-          gamma:
-            mean: 7 days
-            cv: 0.4
+        after: {gamma: {mean: 7 days, cv: 0.4}}
 
   signature:
     stage: Sign
     action: Signs the contract
     channel: desk
     queue: adviser_list
-    service_time:                 # assumption
-      gamma:
-        mean: 25 min
-        cv: 0.4
+    service_time: {gamma: {mean: 25 min, cv: 0.4}}  # assumption
     kano: attractive
     blame: staff
     moment_of_truth: true
     next:
-      - to: leave
-        outcome: signed
+      - {to: leave, outcome: signed}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

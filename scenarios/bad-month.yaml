@@ -23,9 +23,7 @@ options:
   Bad month:
     compare_only: true
     description: Two tellers are absent for the whole of the third month.
-    period:
-      from: 2027-03-04
-      until: 2027-04-03
+    period: {from: 2027-03-04, until: 2027-04-03}
     set:
       staff.tellers.count: 2
 
@@ -40,9 +38,7 @@ options:
   Bad month, silent:
     compare_only: true
     description: The same bad month, in a town without word of mouth.
-    period:
-      from: 2027-03-04
-      until: 2027-04-03
+    period: {from: 2027-03-04, until: 2027-04-03}
     set:
       staff.tellers.count: 2
       behaviour.word_of_mouth.probability: 0

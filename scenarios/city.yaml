@@ -25,10 +25,7 @@ market:
 set:
   arrivals.volume_factor: 0.29    # 3,500 customers instead of the map's 12,000
   staff.machines.count: 1
-  staff.tellers.count:
-    09:00: 1
-    12:00: 2
-    15:00: 1
+  staff.tellers.count: {09:00: 1, 12:00: 2, 15:00: 1}
 
 options:
   Today: {}

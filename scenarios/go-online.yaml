@@ -21,24 +21,18 @@ set:
   needs.cash.start: at_home
   touchpoints.at_home:
     stage: At home
-    service_time:
-      constant: 1 s
+    service_time: {constant: 1 s}
     kano: must_be
     blame: product
     lane: back                    # no contact with the bank yet
     next:
-      - name: app
-        to: app
-        probability: 0.05
-      - to: welcome
+      - {name: app, to: app, probability: 0.05}
+      - {to: welcome}
   touchpoints.app:
     stage: At home
     action: Uses the app
     channel: app
-    service_time:                 # assumption
-      lognormal:
-        mean: 4 min
-        cv: 0.6
+    service_time: {lognormal: {mean: 4 min, cv: 0.6}}  # assumption
     failure_rate: 0.02
     if_failed: welcome
     kano: linear
@@ -65,10 +59,7 @@ options:
     cost_per_year: 40000
     set:
       touchpoints.at_home.next.app.probability: 0.4
-      staff.tellers.count:
-        09:00: 4
-        12:00: 4
-        14:00: 3
+      staff.tellers.count: {09:00: 4, 12:00: 4, 14:00: 3}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

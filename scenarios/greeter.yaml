@@ -18,43 +18,26 @@ options:
 
   Two greeters at lunch:
     set:
-      staff.greeters.count:
-        09:00: 1
-        12:00: 2
-        14:00: 1
+      staff.greeters.count: {09:00: 1, 12:00: 2, 14:00: 1}
 
   Greeter explains machines:
     # Assumption: spending twice as long with each customer directs 75% to a machine. The greeter's
     # utilisation at lunchtime is then 75%, and the queue moves from the counter to the door.
     set:
-      touchpoints.welcome.service_time:
-        exponential:
-          mean: 1 min
-      touchpoints.welcome.next.cash.to:
-        kiosk: 0.75
-        counter: 0.25
+      touchpoints.welcome.service_time: {exponential: {mean: 1 min}}
+      touchpoints.welcome.next.cash.to: {kiosk: 0.75, counter: 0.25}
 
   Two explain machines at lunch:
     set:
-      staff.greeters.count:
-        09:00: 1
-        12:00: 2
-        14:00: 1
-      touchpoints.welcome.service_time:
-        exponential:
-          mean: 1 min
-      touchpoints.welcome.next.cash.to:
-        kiosk: 0.75
-        counter: 0.25
+      staff.greeters.count: {09:00: 1, 12:00: 2, 14:00: 1}
+      touchpoints.welcome.service_time: {exponential: {mean: 1 min}}
+      touchpoints.welcome.next.cash.to: {kiosk: 0.75, counter: 0.25}
 
   Sign instead of a greeter:
     # Assumption: customers read the sign in 15 seconds without queueing, and only 1 in 3 uses a machine.
     set:
-      touchpoints.welcome.service_time:
-        constant: 15 s
-      touchpoints.welcome.next.cash.to:
-        kiosk: 0.35
-        counter: 0.65
+      touchpoints.welcome.service_time: {constant: 15 s}
+      touchpoints.welcome.next.cash.to: {kiosk: 0.35, counter: 0.65}
     remove:
       - touchpoints.welcome.queue
       - staff.greeters

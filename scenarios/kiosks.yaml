@@ -28,9 +28,7 @@ options:
   More use of the machines:
     # 75% of cash customers use a machine, instead of 60%.
     set:
-      touchpoints.welcome.next.cash.to:
-        kiosk: 0.75
-        counter: 0.25
+      touchpoints.welcome.next.cash.to: {kiosk: 0.75, counter: 0.25}
 
   Fewer failures:
     # The failure rate falls from 8% to 2%, so fewer customers have to go on to the counter.
@@ -40,9 +38,7 @@ options:
 
   Both of these:
     set:
-      touchpoints.welcome.next.cash.to:
-        kiosk: 0.75
-        counter: 0.25
+      touchpoints.welcome.next.cash.to: {kiosk: 0.75, counter: 0.25}
       touchpoints.kiosk.failure_rate: 0.02
     cost_per_year: 15000
 

@@ -21,9 +21,7 @@ market:
     Rival B:
       share: 0.25
     New bank:                     # no share or date, so it exists only in options that set one
-      score:                      # assumption: higher than the mean score of our visits
-        mean: 0.5
-        sd: 0.4
+      score: {mean: 0.5, sd: 0.4}  # assumption: higher than the mean score of our visits
       reputation: 0.4             # assumption: the reputation that its campaign creates before it opens
 
 options:
@@ -45,10 +43,7 @@ options:
     description: The rival opens, and we have a fifth teller from 12:00 to 14:00.
     set:
       market.rivals.New bank.opens: 2027-04-01
-      staff.tellers.count:
-        09:00: 4
-        12:00: 5
-        14:00: 4
+      staff.tellers.count: {09:00: 4, 12:00: 5, 14:00: 4}
 
   No rival opens:
     compare_only: true

@@ -28,30 +28,16 @@ options:
     # file-check staffing is unchanged, because earlier applications continue in the old way for months.
     description: Customers bring all their documents to a single meeting.
     set:
-      staff.advisers.count:
-        08:00: 6
-        15:00: 5
-      touchpoints.application.service_time:
-        gamma:
-          mean: 45 min
-          cv: 0.4
+      staff.advisers.count: {08:00: 6, 15:00: 5}
+      touchpoints.application.service_time: {gamma: {mean: 45 min, cv: 0.4}}
       touchpoints.application.next:
-        - name: all_at_once
-          to: leave
-          outcome: signed
-          probability: 0.9
+        - {name: all_at_once, to: leave, outcome: signed, probability: 0.9}
         - name: question
           to: asks_about_offer
           probability: 0.264
-          after:
-            lognormal:
-              median: 1.61 days
-              sigma: 1.04
+          after: {lognormal: {median: 1.61 days, sigma: 1.04}}
         - to: file_check
-          after:
-            lognormal:
-              median: 7.42 days
-              sigma: 0.69
+          after: {lognormal: {median: 7.42 days, sigma: 0.69}}
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -22,11 +22,7 @@ options:
     set:
       staff.tellers.count: 3
       staff.tellers.serves: [counter_line]
-      staff.vip_teller:
-        count: 1
-        serves: [vip_line]
-        cost_per_hour: 60
-        attentive_share: 0.8
+      staff.vip_teller: {count: 1, serves: [vip_line], cost_per_hour: 60, attentive_share: 0.8}
 
   VIP window helps others:
     description: One teller serves all VIPs, and other customers when no VIP is waiting.
@@ -50,11 +46,7 @@ options:
   Adviser helps the counter:
     description: The adviser at the VIP window also handles counter business, serving VIPs first.
     set:
-      staff.vip_window.serves:
-        - vip_adviser_line
-        - vip_line
-        - adviser_line
-        - counter_line
+      staff.vip_window.serves: [vip_adviser_line, vip_line, adviser_line, counter_line]
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -19,9 +19,7 @@ market:
   months: 36
   churn_per_year: 0.08
   word_of_mouth:
-    reviews:
-      rating: 4.1
-      count: 150
+    reviews: {rating: 4.1, count: 150}
   events:
     Video:
       date: 2027-03-10

@@ -15,15 +15,8 @@ target_wait: 10 min
 
 set:
   # 假设：开门时门口已有三十人；连同他们，上午的客流是平日的两倍左右，下午与平日相同。
-  queues.门口.start_with:
-    touchpoint: 迎宾取号
-    count: 30
-  arrivals.per_hour:
-    09:00: 60
-    10:00: 58
-    11:30: 55
-    13:30: 36
-    15:30: 28
+  queues.门口.start_with: {touchpoint: 迎宾取号, count: 30}
+  arrivals.per_hour: {09:00: 60, 10:00: 58, 11:30: 55, 13:30: 36, 15:30: 28}
   # 假设：平日每五六位客户中有一位老年客户，发放日接近一半，多数取现金。
   segments.普通客户.share: 0.47
   segments.老年客户.share: 0.45
@@ -49,9 +42,7 @@ options:
   贵宾室柜员支援柜台:
     description: 贵宾室柜员没有贵宾客户时，也叫柜台的号。
     set:
-      staff.贵宾室柜员.serves:
-        - 贵宾队
-        - 柜台队
+      staff.贵宾室柜员.serves: [贵宾队, 柜台队]
 
   上午加派一位大堂经理:
     # 假设：有人在旁边辅导，用智能柜员机的老年客户由四分之一增加到近一半。
@@ -61,9 +52,7 @@ options:
         people: 1
         on: every day
         hours: 09:00-12:00
-      touchpoints.迎宾取号.next.老年客户分流.to:
-        自助办理: 0.45
-        柜台办理: 0.55
+      touchpoints.迎宾取号.next.老年客户分流.to: {自助办理: 0.45, 柜台办理: 0.55}
 
   加一台智能柜员机:
     description: 由四台增加到五台。
