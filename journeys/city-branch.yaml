@@ -22,7 +22,7 @@ hours:
 
 segments:
   regular:
-    share: 0.9                    # assumption
+    share: 90%                    # assumption
     priority: 2
     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
     patience: {lognormal: {median: 19.4 min, sigma: 0.4}}
@@ -30,7 +30,7 @@ segments:
     acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}
     margin_per_year: 900          # assumption
   vip:
-    share: 0.1                    # assumption
+    share: 10%                    # assumption
     priority: 1
     # No patience is set: VIPs never abandon the queue. They are called first and rarely wait long.
     # assumption: VIPs expect to be called immediately
@@ -40,11 +40,11 @@ segments:
 
 needs:
   cash:                           # deposits, withdrawals and transfers
-    # assumption: 0.7 and 0.4 of the customers who do not come to complain
-    share: {regular: 0.692, vip: 0.395}
+    # assumption: 70% and 40% of the customers who do not come to complain
+    share: {regular: 69.2%, vip: 39.5%}
     start: welcome
   advice:                         # new accounts, investments and loans
-    share: {regular: 0.296, vip: 0.593}
+    share: {regular: 29.6%, vip: 59.3%}
     start: welcome
   booked_advice:                  # by appointment only
     share: 0
@@ -52,7 +52,7 @@ needs:
   complaint:
     # 10% of dissatisfied customers complain to the bank (a rule of thumb from service training), and 12% of
     # visits were bad.
-    share: 0.012
+    share: 1.2%
     start: welcome
 
 arrivals:
@@ -77,14 +77,14 @@ arrivals:
     # Of 1,500 outpatients in Maryland (2013), 91% arrived early, by 24 minutes on average, and 7.7% late.
     # This normal distribution matches that mean and share. Assumption: bank customers behave similarly.
     lateness: {normal: {mean: -20 min, sd: 15 min}}
-    no_show: 0.045                # FMSI: 4% of all bookings; another 12% are cancelled in advance
+    no_show: 4.5%                 # FMSI: 4% of all bookings; another 12% are cancelled in advance
 
 staff:
   greeters:
     count: 1                      # assumption; one works in the morning, another in the afternoon
     serves: [door]
     cost_per_hour: 40             # assumption, like all costs below
-    attentive_share: 0.8          # assumption: the same as at the counter
+    attentive_share: 80%          # assumption: the same as at the counter
   machines:
     count: 3                      # assumption
     serves: [kiosk_line]
@@ -104,7 +104,7 @@ staff:
         hours: 12:00-14:00
     serves: [vip_line, counter_line]  # every window calls VIPs first, and others if no VIP is waiting
     cost_per_hour: 60
-    attentive_share: 0.8          # assumption
+    attentive_share: 80%          # assumption
   supervisor:                     # back office; approves transactions above a teller's limit
     count: 1                      # assumption; a deputy covers the lunch break
     serves: [approval_line]
@@ -124,7 +124,7 @@ staff:
     # complaints first, then appointments
     serves: [complaint_line, booked_line, adviser_line, vip_adviser_line]
     cost_per_hour: 90
-    attentive_share: 0.9          # assumption
+    attentive_share: 90%          # assumption
   vip_window:
     # The third adviser serves VIPs first, then other customers who need advice, and takes no appointments. So
     # there are 3 advisers and 4 counter windows. Today this window handles no counter
@@ -143,7 +143,7 @@ staff:
         hours: 12:00-12:30
     serves: [vip_adviser_line, adviser_line]
     cost_per_hour: 90
-    attentive_share: 0.9
+    attentive_share: 90%
 
 queues:                           # all conditions are assumptions
   door: {}
@@ -178,7 +178,7 @@ touchpoints:
       - {to: appointment, when: {need: booked_advice}}
       - {to: vip_counter, when: {segment: vip}}
       # assumption: 60% can be persuaded to use a machine
-      - {name: cash, to: {kiosk: 0.6, counter: 0.4}, when: {need: cash}}
+      - {name: cash, to: {kiosk: 60%, counter: 40%}, when: {need: cash}}
       - {to: counter}
 
   kiosk:
@@ -187,7 +187,7 @@ touchpoints:
     channel: self-service
     queue: kiosk_line
     service_time: {gamma: {mean: 3 min, cv: 0.7}}  # assumption
-    failure_rate: 0.08            # assumption: unreadable card, amount too large or no paper
+    failure_rate: 8%              # assumption: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
     blame: product
@@ -205,11 +205,11 @@ touchpoints:
     moment_of_truth: true
     next:
       # assumption: 15% exceed the teller's limit; the teller waits
-      - {name: cash_approval, to: approval, when: {need: cash}, probability: 0.15, keep_server: true}
+      - {name: cash_approval, to: approval, when: {need: cash}, probability: 15%, keep_server: true}
       # assumption: 40% open an account
-      - {name: account_approval, to: approval, when: {need: advice}, probability: 0.4, keep_server: true}
+      - {name: account_approval, to: approval, when: {need: advice}, probability: 40%, keep_server: true}
       # assumption: 50% of the customers who need advice go on to an adviser
-      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: adviser, when: {need: advice}, probability: 50%}
       - {to: leave}
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
@@ -224,9 +224,9 @@ touchpoints:
     blame: staff
     moment_of_truth: true
     next:
-      - {name: cash_approval, to: approval, when: {need: cash}, probability: 0.15, keep_server: true}
-      - {name: account_approval, to: approval, when: {need: advice}, probability: 0.4, keep_server: true}
-      - {to: vip_adviser, when: {need: advice}, probability: 0.5}
+      - {name: cash_approval, to: approval, when: {need: cash}, probability: 15%, keep_server: true}
+      - {name: account_approval, to: approval, when: {need: advice}, probability: 40%, keep_server: true}
+      - {to: vip_adviser, when: {need: advice}, probability: 50%}
       - {to: leave}
 
   approval:                       # the supervisor checks the screen and the form, then signs
@@ -238,8 +238,8 @@ touchpoints:
     kano: must_be
     blame: product
     next:                         # the same routing as after the counter
-      - {to: vip_adviser, when: {segment: vip, need: advice}, probability: 0.5}
-      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: vip_adviser, when: {segment: vip, need: advice}, probability: 50%}
+      - {to: adviser, when: {need: advice}, probability: 50%}
       - {to: leave}
 
   adviser:

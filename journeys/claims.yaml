@@ -25,10 +25,10 @@ segments:
 
 needs:
   question:
-    share: 0.865
+    share: 86.5%
     start: call
   claim:
-    share: 0.135                  # 16 claims a day
+    share: 13.5%                  # 16 claims a day
     start: report
     promised_within: 15 working days
     deadline: {after: 35 working days, outcome: refunded unchecked}
@@ -85,7 +85,7 @@ touchpoints:
     service_time: {gamma: {mean: 75 min, cv: 0.5}}
     in_parallel: [merchant]
     next:
-      - {to: leave, outcome: rejected, probability: 0.25}
+      - {to: leave, outcome: rejected, probability: 25%}
       - {to: leave, outcome: refunded}
 
   merchant:                       # no queue: the reply takes calendar time, and none of our staff

@@ -15,8 +15,8 @@ segments:
     share: 1
 
 needs:
-  cash: {share: 0.5, start: machine}
-  counter_business: {share: 0.5, start: teller}
+  cash: {share: 50%, start: machine}
+  counter_business: {share: 50%, start: teller}
 
 arrivals:
   per_hour: 45                    # assumption: 3 customers every 4 minutes

@@ -41,7 +41,7 @@ staff:
   tellers:
     count: 4                      # no lunch breaks yet: planning them is the task in the game
     serves: [line]
-    attentive_share: 0.8
+    attentive_share: 80%
 
 queues:
   line:

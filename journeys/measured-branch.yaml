@@ -20,7 +20,7 @@ hours:
 
 segments:
   regular:
-    share: 0.9                    # assumption
+    share: 90%                    # assumption
     priority: 2
     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
     patience: {lognormal: {median: 19.4 min, sigma: 0.4}}
@@ -28,7 +28,7 @@ segments:
     acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}
     margin_per_year: 900          # assumption
   vip:
-    share: 0.1                    # assumption
+    share: 10%                    # assumption
     priority: 1
     # No patience is set: VIPs never abandon the queue. They are called first and rarely wait long.
     # assumption: VIPs expect to be called immediately
@@ -37,10 +37,10 @@ segments:
 
 needs:
   cash:                           # deposits, withdrawals and transfers
-    share: {regular: 0.7, vip: 0.4}  # assumption
+    share: {regular: 70%, vip: 40%}  # assumption
     start: welcome
   advice:                         # new accounts, investments and loans
-    share: {regular: 0.3, vip: 0.6}
+    share: {regular: 30%, vip: 60%}
     start: welcome
 
 arrivals:
@@ -52,7 +52,7 @@ staff:
     count: 1                      # assumption
     serves: [door]
     cost_per_hour: 40             # assumption, like all costs below
-    attentive_share: 0.8          # assumption: the same as at the counter
+    attentive_share: 80%          # assumption: the same as at the counter
   machines:
     count: 3                      # assumption
     serves: [kiosk_line]
@@ -63,12 +63,12 @@ staff:
     count: {09:00: 4, 11:30: 4, 13:30: 4}
     serves: [vip_line, counter_line]  # every window calls VIPs first, and others if no VIP is waiting
     cost_per_hour: 60
-    attentive_share: 0.8          # assumption
+    attentive_share: 80%          # assumption
   advisers:
     count: 2                      # assumption: 3 advisers, one of whom works at the VIP window
     serves: [adviser_line, vip_adviser_line]
     cost_per_hour: 90
-    attentive_share: 0.9          # assumption
+    attentive_share: 90%          # assumption
   vip_window:
     # The third adviser serves VIPs first, then other customers who need advice. So there are 3 advisers and
     # 4 counter windows. Today this window handles no counter business, however long the
@@ -76,7 +76,7 @@ staff:
     count: 1
     serves: [vip_adviser_line, adviser_line]
     cost_per_hour: 90
-    attentive_share: 0.9
+    attentive_share: 90%
 
 queues:                           # all conditions are assumptions
   door: {}
@@ -102,7 +102,7 @@ touchpoints:
     next:
       - {to: vip_counter, when: {segment: vip}}
       # assumption: 60% can be persuaded to use a machine
-      - {name: cash, to: {kiosk: 0.6, counter: 0.4}, when: {need: cash}}
+      - {name: cash, to: {kiosk: 60%, counter: 40%}, when: {need: cash}}
       - {to: counter}
 
   kiosk:
@@ -111,7 +111,7 @@ touchpoints:
     channel: self-service
     queue: kiosk_line
     service_time: {gamma: {mean: 3 min, cv: 0.7}}  # assumption
-    failure_rate: 0.08            # assumption: unreadable card, amount too large or no paper
+    failure_rate: 8%              # assumption: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
     blame: product
@@ -129,7 +129,7 @@ touchpoints:
     moment_of_truth: true
     next:
       # assumption: 50% of the customers who need advice go on to an adviser
-      - {to: adviser, when: {need: advice}, probability: 0.5}
+      - {to: adviser, when: {need: advice}, probability: 50%}
       - {to: leave}
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
@@ -144,7 +144,7 @@ touchpoints:
     blame: staff
     moment_of_truth: true
     next:
-      - {to: vip_adviser, when: {need: advice}, probability: 0.5}
+      - {to: vip_adviser, when: {need: advice}, probability: 50%}
       - {to: leave}
 
   adviser:

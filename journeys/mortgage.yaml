@@ -61,7 +61,7 @@ touchpoints:
     channel: app
     service_time: {gamma: {mean: 15 min, cv: 0.4}}
     next:
-      - {name: stops, to: leave, outcome: not submitted, probability: 0.2}
+      - {name: stops, to: leave, outcome: not submitted, probability: 20%}
       - name: submitted
         to: advice
         after: 2 working days
@@ -76,7 +76,7 @@ touchpoints:
     service_time: {gamma: {mean: 35 min, cv: 0.4}}
     moment_of_truth: true
     next:
-      - {name: loses_interest, to: leave, outcome: not interested, probability: 0.1}
+      - {name: loses_interest, to: leave, outcome: not interested, probability: 10%}
       - name: decision
         to: credit_check
         after: 15 working days
@@ -101,7 +101,7 @@ touchpoints:
     service_time: {gamma: {mean: 8 min, cv: 0.5}}
     moment_of_truth: true
     next:
-      - {name: refused, to: leave, outcome: declined, probability: 0.2}
+      - {name: refused, to: leave, outcome: declined, probability: 20%}
       - name: offer
         to: signing
         after: 5 working days

@@ -27,23 +27,23 @@ hours:
 
 segments:
   employed:
-    share: 0.8                    # assumption, as is the other segment's share
+    share: 80%                    # assumption, as is the other segment's share
     # call log: regular calls, treating answered calls as censored
     patience: {lognormal: {median: 450 s, sigma: 1.997}}
     acceptable_wait: {lognormal: {median: 3 min, sigma: 0.5}}  # assumption
     margin_per_year: 900          # assumption
   self_employed:                  # more documents: 3 years of accounts instead of a payslip
-    share: 0.2
+    share: 20%
     patience: {lognormal: {median: 450 s, sigma: 1.997}}
     acceptable_wait: {lognormal: {median: 3 min, sigma: 0.5}}
     margin_per_year: 900
 
 needs:
   purchase:                       # buying a house
-    share: 0.6                    # assumption, as is the other need's share
+    share: 60%                    # assumption, as is the other need's share
     start: application
   refinance:                      # transferring a mortgage from another bank
-    share: 0.4
+    share: 40%
     start: application
 
 outcomes:                         # no values: the log has none, and margin_per_year covers the mortgage
@@ -61,12 +61,12 @@ staff:                            # assumption: enough staff to keep waits on th
     count: {08:00: 4, 15:00: 3}
     serves: [application_line, adviser_list]
     cost_per_hour: 55             # assumption, like all costs
-    attentive_share: 0.9          # assumption
+    attentive_share: 90%          # assumption
   agents:                         # phone agents: incoming calls take priority over outgoing calls
     count: 2
     serves: [help_line, call_list]
     cost_per_hour: 35
-    attentive_share: 0.8          # assumption: the same as at the counters of city-branch.yaml
+    attentive_share: 80%          # assumption: the same as at the counters of city-branch.yaml
   file_checkers:                  # back-office staff, on whom every case depends
     count: 2
     serves: [file_tray]
@@ -104,7 +104,7 @@ touchpoints:
     next:
       - name: question            # log: 26% talk to the bank again before their documents arrive
         to: asks_about_offer
-        probability: 0.264
+        probability: 26.4%
         after: {lognormal: {median: 1.61 days, sigma: 1.04}}  # log: time from the first contact to the second
       - to: file_check
         # log: time from the first contact until documents arrive
@@ -117,7 +117,7 @@ touchpoints:
     service_time: {constant: 10 s}
     next:
       - to: application           # assumption: 70% try again the next day; the others are lost
-        probability: 0.7
+        probability: 70%
         after: 1 day
       - {to: leave, outcome: never got through}
 
@@ -148,11 +148,11 @@ touchpoints:
       - name: incomplete_self_employed
         to: missing_call          # assumption: 80%, compared with 64.6% of all customers in the log
         when: {segment: self_employed}
-        probability: 0.8
+        probability: 80%
       - name: incomplete
         to: missing_call          # log: 64.6% of first checks overall, which implies 60.8% for this segment
         when: {segment: employed}
-        probability: 0.608
+        probability: 60.8%
       - {to: complete_call}
 
   missing_call:
@@ -167,12 +167,12 @@ touchpoints:
     next:
       - name: reminder_too_late   # log: 26% of incomplete checks need more than one call. Here, the customer
         to: late_reminder_call    # calls after receiving the reminder to ask what to do.
-        probability: 0.263
+        probability: 26.3%
         # log: time between calls about missing documents
         after: {lognormal: {median: 2.14 days, sigma: 1.30}}
       - name: copy_lost           # assumption: 20% of copies are lost before they reach the file
         to: lost_copy_call
-        probability: 0.2
+        probability: 20%
         after: {gamma: {mean: 7 days, cv: 0.4}}  # assumption: the customer calls after a week without news
       - to: recheck
         # log: time from the last call about missing documents to the next check
@@ -188,7 +188,7 @@ touchpoints:
     next:
       - name: and_again           # log: 1.40 calls per incomplete check
         to: late_reminder_call
-        probability: 0.34
+        probability: 34%
         after: {lognormal: {median: 2.14 days, sigma: 1.30}}
       - to: recheck
         after: {lognormal: {median: 0.79 days, sigma: 1.37}}
@@ -216,7 +216,7 @@ touchpoints:
     blame: product
     next:
       # log: 41.5% of second and later checks
-      - {name: still_incomplete, to: missing_call, probability: 0.415}
+      - {name: still_incomplete, to: missing_call, probability: 41.5%}
       - {to: complete_call}
 
   # The file is complete: the house is valued and the contract is signed. The loan log has neither step.
@@ -232,7 +232,7 @@ touchpoints:
       - name: no_valuation        # assumption: the other bank's valuation is accepted in 30% of cases
         to: signature
         when: {need: refinance}
-        probability: 0.3
+        probability: 30%
         after: {gamma: {mean: 7 days, cv: 0.4}}
       - to: valuation_call
         after: {gamma: {mean: 8 days, cv: 0.4}}  # assumption: time for the valuer's visit and report
@@ -243,7 +243,7 @@ touchpoints:
     channel: phone
     queue: adviser_list
     service_time: {lognormal: {mean: 6.8 min, cv: 1.33}}  # log: a call on a later day
-    failure_rate: 0.1             # assumption: the house is worth less than the amount requested
+    failure_rate: 10%             # assumption: the house is worth less than the amount requested
     if_failed: lower_offer
     blame: product
     next:
