@@ -275,3 +275,13 @@ def test_a_range_of_durations_is_uniform(span):
     jsonschema.validate(yaml.safe_load(short), build_journey_schema())
     (error,) = find_errors(short.replace("6", "16"))
     assert error.line == 6
+
+
+@pytest.mark.parametrize("step", ["ticket", "survey"])
+@pytest.mark.parametrize(("kind", "value"), [("gamma", {"mean": "2 min", "cv": 0.3}), ("constant", "2 min")])
+def test_a_distribution_replaces_the_default_of_no_time(step, kind, value):
+    journey = parse_journey(SHORT).patched(
+        {"touchpoints.survey": {}, f"touchpoints.{step}.service_time.{kind}": value}
+    )
+    assert journey.document.data["touchpoints"][step]["service_time"] == {kind: value}
+    assert step not in list_defaults(journey)["instant"]
