@@ -250,8 +250,7 @@ touchpoints:
     service_time: {gamma: {mean: 12 min, cv: 0.7}}  # assumption
     blame: product
     moment_of_truth: true
-    next:
-      - {to: form_check}
+    next: form_check
 
   vip_adviser:
     stage: Advise
@@ -261,8 +260,7 @@ touchpoints:
     service_time: {gamma: {mean: 12 min, cv: 0.7}}
     blame: product
     moment_of_truth: true
-    next:
-      - {to: form_check}
+    next: form_check
 
   appointment:                    # the same advisers, with reserved time
     stage: Advise
@@ -272,8 +270,7 @@ touchpoints:
     service_time: {gamma: {mean: 30 min, cv: 0.4}}  # assumption
     blame: product
     moment_of_truth: true
-    next:
-      - {to: form_check}
+    next: form_check
 
   complaint_room:
     stage: Complain

@@ -13,13 +13,12 @@ currency: EUR
 
 hours: {mon-fri: 09:00-17:00}
 
-arrivals:
-  per_hour: 15                    # 120 calls a day, without the status enquiries
+arrivals: 15 per hour             # 120 calls a day, without the status enquiries
 
 segments:
   cardholders:
     share: 1
-    patience: {exponential: {mean: 5 min}}  # on the phone
+    patience: 5 min               # on the phone
     acceptable_wait: {lognormal: {median: 2 min, sigma: 0.5}}
     margin_per_year: 350
 
@@ -59,7 +58,7 @@ touchpoints:
     action: Reports a payment as fraud
     channel: phone
     queue: calls
-    service_time: {gamma: {mean: 10 min, cv: 0.5}}
+    service_time: 10 min
     next:
       - name: claim
         to: investigate           # no `after`: the time to a decision follows from the staffing
@@ -73,7 +72,7 @@ touchpoints:
     action: Asks what has become of the claim
     channel: phone
     queue: calls
-    service_time: {gamma: {mean: 4 min, cv: 0.5}}
+    service_time: 4 min
 
   investigate:
     stage: Decide
@@ -82,7 +81,7 @@ touchpoints:
     without_customer: true
     queue: claim_files
     starting_backlog: 200
-    service_time: {gamma: {mean: 75 min, cv: 0.5}}
+    service_time: 75 min
     in_parallel: [merchant]
     next:
       - {to: leave, outcome: rejected, probability: 25%}

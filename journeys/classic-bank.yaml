@@ -18,8 +18,7 @@ needs:
   cash: {share: 50%, start: machine}
   counter_business: {share: 50%, start: teller}
 
-arrivals:
-  per_hour: 45                    # assumption: 3 customers every 4 minutes
+arrivals: 45 per hour             # assumption: 3 customers every 4 minutes
 
 staff:
   machines: {count: 1, serves: [machine_line], kind: machine}

@@ -13,13 +13,12 @@ currency: EUR
 
 hours: {mon-fri: 09:00-17:00}
 
-arrivals:
-  per_hour: 2.5                   # 20 new applications a day, which generate the later contacts
+arrivals: 2.5 per hour            # 20 new applications a day, which generate the later contacts
 
 segments:
   applicants:
     share: 1
-    patience: {exponential: {mean: 20 min}}  # applies to queues, both on the phone and in the branch
+    patience: 20 min              # applies to queues, both on the phone and in the branch
     acceptable_wait: {lognormal: {median: 8 min, sigma: 0.5}}
     margin_per_year: 300          # accounts and cards; the mortgage itself is the value of `signed`
 
@@ -65,7 +64,7 @@ touchpoints:
       - name: submitted
         to: advice
         after: 2 working days
-        patience: {exponential: {mean: 60 days}}
+        patience: 60 days
         acceptable_wait: {lognormal: {median: 5 days, sigma: 0.5}}
 
   advice:
@@ -80,7 +79,7 @@ touchpoints:
       - name: decision
         to: credit_check
         after: 15 working days
-        patience: {exponential: {mean: 60 days}}  # other banks make competing offers in the meantime
+        patience: 60 days         # other banks make competing offers in the meantime
         acceptable_wait: {lognormal: {median: 14 days, sigma: 0.5}}
 
   credit_check:
@@ -90,22 +89,21 @@ touchpoints:
     queue: credit_files
     service_time: {gamma: {mean: 60 min, cv: 0.4}}
     cost: 150                     # credit report and valuation
-    next:
-      - {to: decision_call}
+    next: decision_call
 
   decision_call:
     stage: Decide
     action: Hears the decision
     channel: phone
     queue: call_list
-    service_time: {gamma: {mean: 8 min, cv: 0.5}}
+    service_time: 8 min
     moment_of_truth: true
     next:
       - {name: refused, to: leave, outcome: declined, probability: 20%}
       - name: offer
         to: signing
         after: 5 working days
-        patience: {exponential: {mean: 120 days}}
+        patience: 120 days
         acceptable_wait: {lognormal: {median: 14 days, sigma: 0.5}}
 
   signing:

@@ -121,6 +121,6 @@ def test_wangdian_has_no_warnings() -> None:
 
 def test_classic_bank_marks_its_assumptions() -> None:
     text = (ROOT / "journeys/classic-bank.yaml").read_text(encoding="utf-8")
-    assert re.search(r"per_hour: 45 +# assumption", text)
+    assert re.search(r"arrivals: 45 per hour +# assumption", text)
     assert re.search(r"capacity: 15 +# assumption", text)
     assert re.search(r"machine_line\n    service_time: .+ # assumption", text)
