@@ -1,7 +1,7 @@
 """Generate the images for README.md and docs/ in docs/pictures/: ``python tools/pictures.py``.
 
-With the argument ``lessons``, only the screenshots of the lessons are generated. The lessons' one-year
-results are simulated again if they are out of date.
+Arguments select some of the `GROUPS`, as in ``python tools/pictures.py animation lessons``. The lessons'
+one-year results are simulated again if they are out of date.
 """
 
 from __future__ import annotations
@@ -12,8 +12,10 @@ import re
 import runpy
 import shutil
 import sys
+import tempfile
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from html import escape
 from pathlib import Path
 
@@ -22,16 +24,17 @@ import numpy as np
 import yaml
 from matplotlib.figure import Figure
 from PIL import Image
-from playwright.sync_api import FloatRect, Page, sync_playwright
+from playwright.sync_api import Browser, FloatRect, Page, sync_playwright
 
+from journeysim.animation import animate
 from journeysim.answer.finished_run import run
 from journeysim.cli.texts.answer import format_answer
 from journeysim.explore import Explorer
 from journeysim.explore.live import LivePage
 from journeysim.journey import load_journey
-from journeysim.language import use_language
+from journeysim.language import Language, use_language
 from journeysim.pages.server import PageServer
-from journeysim.report import quiet_style, wait_by_time, write_report
+from journeysim.report import quiet_style, write_report
 from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.teach import FIRST_LESSON, LessonPage, add_translations, load_lessons
@@ -39,26 +42,30 @@ from journeysim.teach import FIRST_LESSON, LessonPage, add_translations, load_le
 ROOT = Path(__file__).resolve().parent.parent
 PICTURES = ROOT / "docs" / "pictures"
 GALLERY = ROOT / "docs" / "figures.md"
-MAX_BYTES = 100_000
+MAX_BYTES, MAX_ANIMATION_BYTES = 100_000, 1_500_000
+FRAMES, FRAME_S = 80, 0.08
+LANGUAGE_SUFFIXES: dict[Language, str] = {"en": "", "zh": ".zh"}
 
 
-def main() -> None:
+def main(names: list[str]) -> None:
+    """Generate the named groups of pictures, or all of them."""
+    if unknown := set(names) - GROUPS.keys():
+        raise SystemExit(f"unknown: {', '.join(sorted(unknown))}; choose from {', '.join(GROUPS)}")
     (PICTURES / "figures").mkdir(parents=True, exist_ok=True)
-    draw_lessons()
-    if "lessons" in sys.argv:
-        return
     (ROOT / "build").mkdir(exist_ok=True)
-    # One month is enough to show when customers wait.
-    month = ("market.months=1", "market.warm_up_months=1")
-    result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=month), replications=20)
-    figure = wait_by_time(result.steps, "counter", title="Wait for the counter, by time of day")
-    save_figure(figure, PICTURES / "lunch-hour.svg")
-    draw_first_page()
-    draw_windows()
-    draw_explore()
-    draw_city_branch()
-    draw_persona_maps()
-    draw_sketches()
+    for name in names or GROUPS:
+        GROUPS[name]()
+
+
+@contextmanager
+def open_browser() -> Iterator[Browser]:
+    """Yield the system's Chromium."""
+    with sync_playwright() as driver:
+        yield driver.chromium.launch(executable_path=shutil.which("chromium"))
+
+
+def draw_figures() -> None:
+    """Draw the figures of the gallery."""
     for name, figure in render_gallery(GALLERY.read_text(encoding="utf-8")):
         save_figure(figure, ROOT / "docs" / name)
 
@@ -82,31 +89,51 @@ def save_figure(figure: Figure, path: Path) -> None:
         few_colours = Image.open(path).convert("RGB").quantize(32, Image.Quantize.MAXCOVERAGE, kmeans=2)
         few_colours.save(path, optimize=True)
     figure.savefig(ROOT / "build" / f"{path.stem}.png", dpi=110)
-    if path.stat().st_size > MAX_BYTES:
-        raise SystemExit(f"{path}: the limit is {MAX_BYTES} bytes, found {path.stat().st_size}")
+    check_size(path, MAX_BYTES)
 
 
-def draw_first_page() -> None:
-    """Take the screenshot of a report's first page for the Chinese guide."""
-    result = run(load_scenario(ROOT / "scenarios" / "yanglaojin.yaml"), steps=False)
-    report = write_report(result, ROOT / "build" / "yanglaojin.html")
-    with sync_playwright() as driver:
-        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+def draw_reports() -> None:
+    """Take screenshots of the start of a report, for the English and the Chinese tutorial."""
+    with tempfile.TemporaryDirectory() as folder, open_browser() as browser:
+        tutorial = (ROOT / "docs" / "tutorial" / "first-what-if.md").read_text(encoding="utf-8")
+        for file, text in re.findall(r"```yaml file=(\S+)\n(.*?)```", tutorial, re.DOTALL):
+            Path(folder, file).write_text(text, encoding="utf-8")
+        scenarios = {"report": Path(folder, "market.yaml"), "yanglaojin": ROOT / "scenarios/yanglaojin.yaml"}
         page = browser.new_page(viewport={"width": 800, "height": 1000}, color_scheme="light")
-        page.goto(report.as_uri())
-        first = page.locator("section[aria-labelledby=journey]").bounding_box()
-        assert first
-        clip: FloatRect = {"x": 0, "y": 0, "width": 800, "height": first["y"] + first["height"]}
-        save_screenshot(page.screenshot(full_page=True, clip=clip), PICTURES / "yanglaojin.png")
-        browser.close()
+        for name, scenario in scenarios.items():
+            report = write_report(run(load_scenario(scenario), steps=False), ROOT / "build" / f"{name}.html")
+            page.goto(report.as_uri())
+            first = page.locator("section[aria-labelledby=journey]").bounding_box()
+            assert first
+            clip: FloatRect = {"x": 0, "y": 0, "width": 800, "height": first["y"] + first["height"]}
+            save_screenshot(page.screenshot(full_page=True, clip=clip), PICTURES / f"{name}.png")
+
+
+def draw_animations() -> None:
+    """Film a few seconds of the animation of a mortgage journey, in English and Chinese."""
+    result = run(load_scenario(ROOT / "scenarios" / "decide-in-a-week.yaml"), steps=False)
+    with open_browser() as browser:
+        page = browser.new_page(viewport={"width": 1280, "height": 720}, device_scale_factor=0.75)
+        for language, suffix in LANGUAGE_SUFFIXES.items():
+            page.goto(animate(result, language=language).save(ROOT / "build" / "animation.html").as_uri())
+            page.keyboard.press("Space")
+            length, seconds = page.evaluate("(a => [a.length, a.seconds])(journeysim.player.animation)")
+            height = page.locator("nav").evaluate("nav => nav.offsetTop")  # a film has no controls
+            frames = []
+            for number in range(FRAMES):
+                page.evaluate("time => journeysim.seek(time)", length * (0.5 + number * FRAME_S / seconds))
+                frames.append(page.screenshot(clip={"x": 0, "y": 0, "width": 1280, "height": height}))
+            path = PICTURES / f"journey{suffix}.gif"
+            first, *others = reduce_colours(frames)
+            first.save(path, save_all=True, append_images=others, duration=1000 * FRAME_S, loop=0)
+            check_size(path, MAX_ANIMATION_BYTES)
 
 
 def draw_windows() -> None:
     """Render the Windows menu and an answer as console screenshots, in English and Chinese."""
     style = "margin: 0; padding: 14px 18px; background: #0c0c0c; color: #f2f2f2; width: max-content"
     font = 'font: 14px/1.35 "Noto Sans Mono CJK SC"'
-    with sync_playwright() as driver:
-        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+    with open_browser() as browser:
         page = browser.new_page(viewport={"width": 1000, "height": 800})
         for name, language, suffix in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
             result = run(load_scenario(ROOT / "scenarios" / f"{name}.yaml"), steps=False)
@@ -117,7 +144,6 @@ def draw_windows() -> None:
             for window, text in (("start", menu), ("answer", answer)):
                 page.set_content(f"<pre style='{style}; {font}'>{escape(text)}</pre>")
                 save_screenshot(page.locator("pre").screenshot(), PICTURES / f"windows-{window}{suffix}.png")
-        browser.close()
 
 
 def draw_explore() -> None:
@@ -125,10 +151,9 @@ def draw_explore() -> None:
     with (
         Explorer("city-branch", customers=12_000) as explorer,
         PageServer(None, what_if=LivePage(lambda: explorer, "en")) as server,
-        sync_playwright() as driver,
+        open_browser() as browser,
     ):
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 1280, "height": 720}, reduced_motion="reduce")
         page.goto(server.address)
         page.get_by_role("slider", name="Tellers").press("ArrowLeft")
@@ -137,22 +162,35 @@ def draw_explore() -> None:
         for suffix in ("", ".zh"):
             save_screenshot(page.screenshot(), PICTURES / f"explore{suffix}.png")
             page.keyboard.press("l")
-        browser.close()
         server.shutdown()
 
 
 def save_screenshot(screenshot: bytes, path: Path) -> None:
     """Save a screenshot with a reduced colour palette, to keep the file small."""
-    picture = Image.open(io.BytesIO(screenshot)).convert("RGB")
+    next(reduce_colours([screenshot])).save(path, optimize=True)
+
+
+def reduce_colours(screenshots: Sequence[bytes]) -> Iterator[Image.Image]:
+    """Yield screenshots in 64 colours that suit the first of them."""
+    pictures = [Image.open(io.BytesIO(each)).convert("RGB") for each in screenshots]
+    first = pictures[0]
     # The commonest colours keep pale tints apart, and the rest of the palette keeps small bright marks.
-    common = sorted(picture.getcolors(picture.width * picture.height) or (), reverse=True)[:32]
-    spread = picture.quantize(32, Image.Quantize.MAXCOVERAGE).getpalette() or []
+    common = sorted(first.getcolors(first.width * first.height) or (), reverse=True)[:32]
+    spread = first.quantize(32, Image.Quantize.MAXCOVERAGE).getpalette() or []
     colours = np.array([*(colour for _count, colour in common), *np.reshape(spread, (-1, 3))])
-    pixels, places = np.unique(np.asarray(picture).reshape(-1, 3), axis=0, return_inverse=True)
-    nearest = ((pixels[:, np.newaxis] - colours) ** 2).sum(axis=2).argmin(axis=1)
-    reduced = Image.fromarray(nearest[places].reshape(picture.height, picture.width).astype(np.uint8))
-    reduced.putpalette(colours.ravel().tolist())
-    reduced.save(path, optimize=True)
+    for picture in pictures:
+        codes, places = np.unique(np.asarray(picture) @ [65536, 256, 1], return_inverse=True)
+        pixels = (codes[:, np.newaxis] >> [16, 8, 0]) & 255
+        nearest = ((pixels[:, np.newaxis] - colours) ** 2).sum(axis=2).argmin(axis=1)
+        reduced = Image.fromarray(nearest[places].reshape(picture.height, picture.width).astype(np.uint8))
+        reduced.putpalette(colours.ravel().tolist())
+        yield reduced
+
+
+def check_size(path: Path, limit: int) -> None:
+    """Exit if a file has more than ``limit`` bytes."""
+    if path.stat().st_size > limit:
+        raise SystemExit(f"{path}: the limit is {limit} bytes, found {path.stat().st_size}")
 
 
 def draw_city_branch() -> None:
@@ -200,17 +238,15 @@ def draw_lessons() -> None:
         lunch.simulate_years(lunch.plans)
     page_file.write_text(document.render_html(), encoding="utf-8")
     (PICTURES / "lessons").mkdir(exist_ok=True)
-    with sync_playwright() as driver:
-        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+    with open_browser() as browser:
         view = browser.new_context(
             viewport={"width": 1280, "height": 720}, device_scale_factor=0.75, reduced_motion="reduce"
         )
         tab = view.new_page()
         tab.goto(page_file.as_uri())
         tab.evaluate("journeysim.ready")
-        for language, suffix in (("en", ""), ("zh", ".zh")):
+        for language, suffix in LANGUAGE_SUFFIXES.items():
             take_lesson_screenshots(tab, language, suffix)
-        browser.close()
 
 
 def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
@@ -243,5 +279,17 @@ def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
     save("street")
 
 
+GROUPS = {
+    "lessons": draw_lessons,
+    "figures": draw_figures,
+    "reports": draw_reports,
+    "animation": draw_animations,
+    "windows": draw_windows,
+    "explore": draw_explore,
+    "blueprint": draw_city_branch,
+    "journey": draw_persona_maps,
+    "sketches": draw_sketches,
+}
+
 if __name__ == "__main__":
-    main()
+    main(sys.argv[1:])

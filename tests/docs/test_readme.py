@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from PIL import Image
 from tests.conftest import ROOT
 from tests.support.docs.blocks import blocks, commands
 
@@ -16,6 +17,16 @@ def test_referenced_files_exist(name: str) -> None:
     files = {one or other for one, other in named}
     assert len(files) > 6
     assert [name for name in sorted(files) if not (ROOT / name).exists()] == []
+
+
+@pytest.mark.parametrize("name", ["README.md", "README.zh.md", "docs/index.md"])
+def test_a_front_page_shows_a_journey_and_a_small_animation(name):
+    page = ROOT / name
+    still, moving = re.findall(r"!\[.+?\]\((.+?)\)", page.read_text(encoding="utf-8"))[:2]
+    assert "persona" in still
+    assert (page.parent / moving).stat().st_size < 1_500_000
+    with Image.open(page.parent / moving) as animation:
+        assert animation.n_frames > 50
 
 
 @pytest.mark.parametrize(
