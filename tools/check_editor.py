@@ -204,17 +204,17 @@ def check_editor(client: LanguageClient) -> None:
             expect_no_diagnostics(client, path)
 
     city = ROOT / "journeys" / "city-branch.yaml"
-    expect_diagnostic(client, city, "    service:", "    servise:")
+    expect_diagnostic(client, city, "    service_time:", "    servise_time:")
     expect_diagnostic(client, city, "segments:", "segmets:")
     expect_diagnostic(client, ROOT / "scenarios" / "lunch-hour.yaml", "options:", "optoins:")
 
     expect_completion(client, city, [""], {"hours", "segments", "needs", "arrivals", "staff", "touchpoints"})
     expect_completion(client, city, ["staff:", "  new:", "    "], {"count", "serves", "cost_per_hour"})
     touchpoint = ["touchpoints:", "  new:", "    "]
-    expect_completion(client, city, touchpoint, {"stage", "queue", "service", "kano", "next"})
-    service = ["touchpoints:", "  new:", "    service:", "      "]
+    expect_completion(client, city, touchpoint, {"stage", "queue", "service_time", "kano", "next"})
+    service = ["touchpoints:", "  new:", "    service_time:", "      "]
     expect_completion(client, city, service, {"gamma", "lognormal", "by_need", "mixture"})
-    gamma = ["touchpoints:", "  new:", "    service:", "      gamma:", "        "]
+    gamma = ["touchpoints:", "  new:", "    service_time:", "      gamma:", "        "]
     expect_completion(client, city, gamma, {"mean", "cv"})
 
 
