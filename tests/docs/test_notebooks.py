@@ -37,6 +37,11 @@ def code_cells(notebook):
     return [cell for cell in notebook.cells if cell.cell_type == "code"]
 
 
+def printed_lines(notebook):
+    """Return the text outputs as lines, because timing decides how a kernel splits what a cell prints."""
+    return "".join(extract_text_outputs(notebook)).splitlines()
+
+
 # These take more than twice as long as the others together.
 LONG = {
     "03-from-wait-to-retention",
@@ -59,7 +64,7 @@ LONG = {
 )
 def test_claims_hold_and_saved_outputs_match_a_fresh_run(path):
     fresh = execute_notebook(path, CLAIMS.get(path.stem, ""))
-    assert extract_text_outputs(fresh) == extract_text_outputs(stored(path)), "run: python tools/notebooks.py"
+    assert printed_lines(fresh) == printed_lines(stored(path)), "run: python tools/notebooks.py"
 
 
 def test_every_claim_belongs_to_a_notebook():

@@ -2,6 +2,14 @@
 
 CLAIMS = {
     "01-first-day": """
+assert path.select("touchpoint", "outcome").rows()[1:] == [("kiosk", "failed"), ("counter", "served")]
+assert at_counter > 0.5
+counter = run.steps.filter(touchpoint="counter").group_by(hour=pl.col("joined_min") // 60)
+hourly = dict(counter.agg((pl.coalesce("started_min", "ended_min") - pl.col("joined_min")).mean()).rows())
+assert max(hourly, key=hourly.get) == 13
+assert hourly[13] > 3 * max(hourly[9], hourly[10])
+assert any("the worst point is “Kiosk”" in text.get_text() for text in picture.axes[0].texts)
+assert failed.mean() < 0 < worked.mean()
 assert worse > 2 * better  # random variation alone causes this spread
 """,
     "02-why-queues-explode": """
@@ -12,6 +20,8 @@ assert by_letter > 3 * teller_wait["One queue"]
 assert wait["VIPs first", "vip"] < wait["In order of arrival", "vip"]
 assert wait["VIPs first", "regular"] > wait["In order of arrival", "regular"]
 assert abs(of_all[0] - of_all[1]) < 0.1  # priority leaves the overall mean wait unchanged
+assert all(abs(found.mean - line) < found.half_width + 0.1 for found, line in zip(simulated[:-1], theory))
+assert simulated[-1].high < theory[-1]
 """,
     "03-from-wait-to-retention": """
 assert short.mean() > long.mean()
@@ -20,13 +30,28 @@ assert told_in_month[2].mean > 2 * told_in_month[3].mean  # bad stories end with
 assert satisfied.high < 0  # satisfaction is still lower at the end
 assert bad.versus_baseline["customers_end"].real
 assert echo.high < 0
+assert change.high < -0.01 * 12_000
+assert 0.2 < echo.difference / change.difference < 0.3
+at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
+ratio = dict(at_risk.select("month", pl.col("Bad month") / pl.col("Today")).rows())
+assert 1.8 < ratio[3] < 2.3
+assert ratio[3] > ratio[6] > 1.1 > ratio[12]
 """,
     "04-a-what-if": """
-assert fall["Both"] < fall["Fifth teller"] + fall["Open window"]
+assert fall["Fifth teller"] < fall["Both"] < fall["Fifth teller"] + fall["Open window"]
 busy = {name: group["utilisation"].mean for name, group in today.options[0].by("staff").items()}
 assert busy["machines"] < 0.5 < busy["tellers"]
-machine = next(option for option in found.options if option.name == "One more machine")
-assert not machine.versus_baseline["customers_end"].real  # nobody waits for a machine
+_, teller, window, machine = found.options
+assert teller.versus_baseline["customers_end"].real
+assert window.versus_baseline["customers_end"].real
+assert abs(machine.versus_baseline["customers_end"].difference.difference) < 1  # nobody waits for a machine
+vip_wait = dict(waits.filter(name="vip").select("option", "mean").rows())
+assert vip_wait[window.name] > vip_wait["Today"] > vip_wait[teller.name]
+npv = {row["option"]: row for row in found.npv.iter_rows(named=True)}
+assert [npv[option.name]["positive_in"] for option in (teller, window, machine)] == [15, 16, 0]
+assert npv[teller.name]["npv"] > npv[window.name]["npv"]
+assert found.recommendation["option"] == teller.name
+assert f"{window.name} may be just as good" in " ".join(found.recommendation["sentences"])
 """,
     "05-my-own-rule": """
 for compared in (
@@ -40,15 +65,84 @@ assert feels > felt
     "06-from-a-log-to-a-what-if": """
 assert off < 0.1
 assert gain.high < 0
+assert (hours["observed"] - hours["simulated"]).abs().max() < 1.5
+for metric in ("wait_mean_min", "abandonment_rate"):
+    assert more.metrics[metric].mean < 2 / 3 * today.metrics[metric].mean
 """,
     "07-six-phone-calls": """
-saved = {name: -found["contacts_per_case"].difference.difference for name, found in spared.items()}
-assert max(saved, key=saved.get) == "All three"
-assert spared[best]["contacts_per_case"].real
-assert abs(checker) < 0.1 * saved[best]
+assert 0.25 < many < 1 / 3
+assert early["outcome"].is_null().mean() < 0.01
+assert history.filter(option="Today")["step"][2] == "day 12: lost_copy_call"
+assert history.filter(pl.col("step").str.ends_with("signature"))["step"].str.slice(4, 2).to_list() == [
+    "33", "25"
+]
+assert not run.timeline["parallel"].any()
+for option in options:  # the timeline covers each case without gaps
+    assert abs(length[option] - signed.filter(option=option).select(days.mean()).item()) < 1e-6
+assert 1.5 < 24 * per_case["Today", rest] < 2.5
+assert chasing["All three"] < chasing["Today"] / 2
+for phase in phases.keys() - {"chasing missing documents"}:
+    assert abs(per_case["All three", phase] - per_case["Today", phase]) < 0.3
+    assert per_case["Today", phase] > chasing["Today"]
+assert round(length["All three"] / 7) == 4
+for metric in ("contacts_per_case", "days_to_success_mean"):
+    gain = {name: remedies["Today"][metric] - remedies[name][metric] for name in remedies}
+    assert sorted(gain, key=gain.get)[-2:] == ["Checklist", "All three"]
+    assert gain["Checklist"] > gain["All three"] / 2
+    assert abs(gain["Third file checker"]) < 0.01
+""",
+    "08-how-a-story-spreads": """
+reached, teller, video = (dict(zip(by_model["model"], column)) for column in by_model.get_columns()[1:])
+assert all(3 < gain < 5 for gain in teller.values())
+assert all(abs(video[model] - teller[model]) < 1 for model in ("cascade", "well_mixed"))
+assert 0.35 < video["threshold"] / teller["threshold"] < 0.65
+assert video["echo chamber"] < 1
+assert reached["echo chamber"] < 0.1 * reached["cascade"]
+assert all(each.recommendation["option"] == "Video" for each in models.runs.values())
+""",
+    "09-cohorts-and-lifetime-value": """
+curves = {option: estimate_survival(spells) for option, spells in joiners.groupby("option", observed=True)}
+recorded = np.interp(curves["Today"].loc[:30].index, fit.survival["tenure_months"], fit.survival["observed"])
+assert (curves["Today"].loc[:30] - recorded).abs().max() < 0.05
+assert 0.055 < curves["Onboarding"][12] - curves["Today"][12] < 0.085
+worth = value.pivot_table("value", index="name", columns="option")
+assert round(worth["Today"]["affluent"], -3) == 18_000
+assert round(worth["Today"]["retail"], -2) == 3_500
+assert (worth["Onboarding"] / worth["Today"]).between(1, 1.01).all()
+assert npv.loc["Onboarding", "positive_in"] == 2
 """,
     "10-sliders": """
 assert result.what_if.branch.unhappy > result.today.branch.unhappy
 assert result.effect.customers.mean / 2 < result.effect.word_of_mouth.mean < 0
+""",
+    "11-from-records-to-an-npv": """
+import re
+
+found = re.search("leaving by ([0-9.]+) .*? interval ([0-9.]+) to ([0-9.]+)", str(fit))
+ratio, low, high = map(float, found.groups())
+assert round(ratio, 2) == 1.07
+assert low < 1.08 < high
+assert run.recommendation["option"] == "Third teller"
+npv = run.npv.filter(option="Third teller").row(0, named=True)
+assert npv["positive_in"] == 16
+assert npv["high"] > 3 * npv["low"]
+assert "how strongly word of mouth influences" in " ".join(run.recommendation["sentences"])
+""",
+    "12-your-own-processes": """
+from pathlib import Path
+
+today, managed, drill = (result[name] for name in ("Today", "Manager", "Drill"))
+assert round(today["wait_mean_min"] - managed["wait_mean_min"], 1) == 0.8
+assert round(managed["staff_cost_per_day"] - today["staff_cost_per_day"], -1) == 110
+assert today["staff_cost_per_day"] > drill["staff_cost_per_day"]
+assert 0.04 < today["served_fraction"] - drill["served_fraction"] < 0.05
+assert rosters["count"].max() == 5
+assert watched.metrics.equals(journeysim.run("city-branch", days=1, replications=2).metrics)
+
+# A process defined in a notebook reaches worker processes and saved runs.
+saved = journeysim.run("city-branch", processes=[monitor], days=1, replications=2, jobs=2, out="runs")
+assert journeysim.open_run(saved.folder).records.equals(watched.records)
+(source,) = Path("runs").glob("*/files/own_rules.py")
+assert "def monitor(env, branch):" in source.read_text(encoding="utf-8")
 """,
 }
