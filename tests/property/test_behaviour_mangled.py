@@ -86,6 +86,7 @@ def test_mangled_values_are_accepted_or_rejected(data: st.DataObject) -> None:
         assert_well_formed_error(error)
 
 
+@pytest.mark.slow
 @given(st.dictionaries(st.sampled_from(PATHS), NUMBERS, max_size=4), NUMBERS, st.sampled_from(["set", "all"]))
 def test_any_behaviour_section_is_accepted_or_rejected(changes: Any, odd: Any, form: str) -> None:
     value = {"preset": "evidence", "set": changes} if form == "set" else odd

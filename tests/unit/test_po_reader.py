@@ -67,6 +67,7 @@ def test_indentation_and_windows_line_endings_are_accepted():
 PARTS = st.lists(st.text(alphabet='an t#"\\\n\t\u2028天', min_size=1), min_size=1, max_size=3)
 
 
+@pytest.mark.slow
 @given(message=PARTS, translation=PARTS)
 def test_strings_survive_escaping_and_continuation_lines(message, translation):
     msgid, msgstr = ("\n".join(map(quote, parts)) for parts in (message, translation))

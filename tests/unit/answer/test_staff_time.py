@@ -102,6 +102,7 @@ def test_answer_names_the_step_with_its_volume_and_hours(compare):
     assert facts["hours"] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
 
 
+@pytest.mark.slow
 def test_answer_names_the_group_whose_roster_changes(compare):
     decision = decide(compare("More staff"))
     facts = index_facts(decision.reasons)["group_changes_most"]

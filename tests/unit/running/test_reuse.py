@@ -153,6 +153,7 @@ def test_a_run_can_stop_before_its_reused_replications_end(replications, setting
     assert_as_from_scratch(journeysim.open_run(result.folder), later, **settings)
 
 
+@pytest.mark.slow
 def test_large_steps_are_reused_only_while_their_run_is_kept(simulated, monkeypatch):
     monkeypatch.setattr(earlier_results, "_MAX_SHARE_OF_STEPS", 0)
     runs = [run(build({}), steps=True) for _ in range(2)]

@@ -53,6 +53,7 @@ def test_the_fit_holds_the_interval_its_source_and_todays_tenures(bank, fit):
     assert "add --map" in repr(fit)
 
 
+@pytest.mark.slow
 def test_a_chinese_log_with_timestamps_and_padded_ids_gives_the_same_ratio(bank, fit, tmp_path):
     called = pl.col("arrival") + pl.duration(milliseconds=pl.col("wait_min") * 60_000)
     times = {"取号时间": pl.col("arrival"), "叫号时间": called, "办结时间": called + pl.duration(minutes=5)}

@@ -407,6 +407,7 @@ def test_staff_count_cannot_fall_below_zero(city: Journey) -> None:
     assert with_shift.patched({"staff.tellers.count": -2}).roster_on("tellers", date(2027, 1, 4)) == ()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("hours", "path", "day", "is_open"),
     [

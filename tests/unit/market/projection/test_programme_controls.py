@@ -8,6 +8,7 @@ from journeysim import run
 from journeysim.market.projection import replication
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("effect", ["churn_factor", "win_back"])
 def test_a_mirrored_control_equals_a_simulated_one(monkeypatch, effect):
     calls = {"set": {"market.programmes.Calls": {effect: 0.5, "cost_each": 3}}}

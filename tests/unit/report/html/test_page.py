@@ -108,6 +108,7 @@ def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: s
         assert len({sum(int(cell.get("colspan", 1)) for cell in row) for row in table.iter("tr")}) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "parts"),
     [
@@ -135,6 +136,7 @@ def test_chain_has_one_picture_and_one_sentence_per_part(
         assert not re.search(r"confidence|Holm|p <", text_of(section))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_pictures_have_numeric_alternative_text(reports: Reports, kind: str) -> None:
     result, page = reports(kind)
