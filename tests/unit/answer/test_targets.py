@@ -43,6 +43,7 @@ def test_each_option_has_its_own_target(scenario):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_long_horizon")
 def test_the_main_table_has_a_column_for_every_target(scenario):
     run = journeysim.run(scenario, jobs=1, steps=False, progress=None)
     shown = [column.numbers[0] for column in build_headline_table(run).columns]
