@@ -285,3 +285,19 @@ def test_a_distribution_replaces_the_default_of_no_time(step, kind, value):
     )
     assert journey.document.data["touchpoints"][step]["service_time"] == {kind: value}
     assert step not in list_defaults(journey)["instant"]
+
+
+def test_a_replaced_queue_of_a_short_map_loses_its_label():
+    journey = journeysim.load_journey(
+        {
+            "journey": "Shop",
+            "arrivals": "5 per hour",
+            "staff": {"clerks": {"count": 1, "serves": ["rope"]}},
+            "queues": {"rope": {}},
+            "touchpoints": {"counter": {"queue": "rope", "service_time": "4 min"}},
+            "labels": {"zh": {"names": {"rope": "队伍", "counter": "柜台"}}},
+        }
+    )
+    # Until the last change, the counter still implies the former queue.
+    changes = {"queues": {"sofa": {}}, "staff.clerks.serves": ["sofa"], "touchpoints.counter.queue": "sofa"}
+    assert journey.patched(changes).to_dict()["labels"] == {"zh": {"names": {"counter": "柜台"}}}
