@@ -95,7 +95,7 @@ def describe_worst_point(figures: JourneyFigures) -> str:
 
 
 def describe_repeat_effort(figures: JourneyFigures) -> list[str]:
-    """Explain why the part with the most dissatisfied customers is not the worst point, if it is not."""
+    """Say how many are dissatisfied only because of repeat contacts, where that explains the picture."""
     tally = figures.tallies[0]
     if (part := tally.find_wearing_part()) is None:
         return []
