@@ -12,6 +12,7 @@ from journeysim.scenario import format_saved_scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 
 MEAN = "touchpoints.counter.service_time.gamma.mean"
+FAILURES = "touchpoints.counter.failure_rate"
 
 
 @pytest.mark.parametrize(
@@ -24,6 +25,8 @@ MEAN = "touchpoints.counter.service_time.gamma.mean"
         ("add: {staff: {tellers: {count: 2}}}", "staff.tellers.count", 5),
         ("add: {staff.tellers.count: {mon: 1}}", "staff.tellers.more.mon", 1),
         ("add: {staff.tellers.count: 1}, set: {staff.tellers.count: 7}", "staff.tellers.count", 8),
+        (f"add: {{{FAILURES}: 0.1}}, set: {{{FAILURES}: 20%}}", FAILURES, 0.3),
+        (f"add: {{{FAILURES}: -50%}}, set: {{{FAILURES}: 20%}}", FAILURES, 0.1),
         ("add: {arrivals.per_hour: -2.5}", "arrivals.per_hour", 37.5),
         ("add: {arrivals.per_hour: 10%}", "arrivals.per_hour", 44),
         ("add: {arrivals.volume_factor: -0.2}", "arrivals.volume_factor", 0.8),
@@ -59,6 +62,8 @@ def test_amounts_work_for_all_options_in_variants_and_in_python():
         ("add: {queues.line.capacity: 1}", "there is no number to add to"),
         ("add: {arrivals.per_hour: -50}", "a number of 0 or more is required"),
         ("add: {arrivals.per_hour: 1}\nset: {arrivals.per_hour: +1}", "under both set and add"),
+        ("add: {arrivals.per_hour: 1}\nset: {arrivals.per_hour: 20%}", "a number is required"),
+        (f"add: {{{FAILURES}: -0.3}}\nset: {{{FAILURES}: 20%}}", "0 or more is required, found -0.1"),
     ],
 )
 def test_an_amount_that_cannot_be_added_is_an_error(changes, message):
