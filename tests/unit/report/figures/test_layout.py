@@ -26,7 +26,9 @@ from tests.support.pages.figure_tables import (
 )
 
 from journeysim import Run, report, run
+from journeysim.metric_table import METRICS
 from journeysim.report import sheet
+from journeysim.report.figures.options import build_metric_label
 from journeysim.report.sheet import wrap_label
 from journeysim.text_tables import measure_display_width
 
@@ -164,3 +166,8 @@ def test_chinese_names_have_glyphs(chinese_font, monkeypatch: pytest.MonkeyPatch
         warnings.simplefilter("error")
         figure = report.wait_by_time(simulate_steps("午间增开一个窗口", 0), "counter", title="柜台等候时间")
         FigureCanvasAgg(figure).draw()
+
+
+@pytest.mark.parametrize("metric", [name for name in METRICS if name.endswith("_mean") and "days" in name])
+def test_an_axis_of_days_names_its_unit(metric):
+    assert "days" in build_metric_label(metric).format_for_difference()
