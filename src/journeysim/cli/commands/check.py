@@ -153,12 +153,19 @@ def _collect_map_notes(*maps: Journey) -> tuple[Problem, ...]:
     return tuple(note for find in finders for note in collect_notes(find, *maps))
 
 
+_LISTED_DELAYS = 2
+
+
 def _format_notes(notes: Sequence[Problem]) -> str:
     """Format the notes on a map. Those without a hint are about cost-free delays, and share one advice."""
     advice = _(
         "Add patience to a delay if customers withdraw during it, and acceptable_wait if they mind it."
     )
     delays = [format_note(note) for note in notes if not note.hint]
+    if (more := len(delays) - _LISTED_DELAYS) > 1:
+        delays[_LISTED_DELAYS:] = [
+            _("The same holds for {n} more delays, which --json lists.").format(n=more)
+        ]
     others = [format_note(note) for note in notes if note.hint]
     return "\n".join([*delays, advice, *others] if delays else others)
 

@@ -1,6 +1,9 @@
 """Errors, warnings and notes about outcomes and delays."""
 
+import json
+
 import pytest
+from tests.support.commands import journeysim
 from tests.support.mortgage import ACCEPTABLE, AFTER, PATIENCE, mortgage
 
 from journeysim.errors import InputError
@@ -61,3 +64,13 @@ def test_need_that_never_reaches_outcome_is_not_tracked():
         }
     )
     assert flag_tracked_needs(journey) == flag_valued_needs(journey) == [True, False]
+
+
+def test_check_counts_many_delays_without_effect_and_json_lists_them(tmp_path):
+    notes = json.loads(journeysim("check", "six-calls", "--json", folder=tmp_path).stdout)["files"][0][
+        "notes"
+    ]
+    delays = [note for note in notes if "neither patience" in str(note)]
+    printed = journeysim("check", "six-calls", folder=tmp_path).stderr
+    assert printed.count("neither patience") == 2
+    assert f"The same holds for {len(delays) - 2} more delays" in printed
