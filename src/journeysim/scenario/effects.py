@@ -18,6 +18,7 @@ from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import (
+    REMOVE,
     Document,
     Journey,
     Loc,
@@ -26,7 +27,7 @@ from journeysim.journey import (
     get_nested,
     make_problem,
 )
-from journeysim.language import contains_message, gettext_noop, lazy_format
+from journeysim.language import contains_message, gettext_noop, join_names, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import (
     DESCRIPTIVE,
@@ -288,6 +289,18 @@ def warn_of_inert_changes(
             text = lazy_format("{}: {}", problem, effect.reason)
             yield _build_key_warning(scenario, ("options", option.name), text, _choose_hint(effect, patches))
     yield from (warning for path, warning in in_grid.items() if path not in useful_in_grid)
+
+
+def warn_of_restored_staff(option: Option, patches: Sequence[Patch]) -> Iterator[Problem]:
+    """Yield a warning for each removed staff group that a step's ``served_by`` creates again."""
+    problem = gettext_noop("served_by still names this staff group, so it comes back with one employee")
+    for patch in patches:
+        loc, place = tuple(_get_parts(patch)), patch.value_place
+        if patch.value is REMOVE and len(loc) == 2 and loc[0] == "staff":
+            for journey in filter(lambda each: each.document.is_default(loc), option.journeys):
+                steps = [name for name, step in journey.touchpoints.items() if loc[1] in step.served_by]
+                hint = lazy_format("also set served_by of {} to other staff", join_names(steps))
+                yield Problem(place.file, place.line, place.column, patch.spell(), problem, hint=hint)
 
 
 _NO_EFFECT_MESSAGE = gettext_noop("no effect: {}")

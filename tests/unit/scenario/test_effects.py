@@ -20,6 +20,7 @@ from journeysim.language import use_language
 from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
 from journeysim.scenario import find_option_effect, list_changes_for_all_banks, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
+from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search.ranking import reload_scenario
 
 MARKET = {"customers": 300, "months": 2, "warm_up_months": 1}
@@ -331,3 +332,22 @@ def test_market_without_network_suggests_model_none():
     assert not what_if(
         SMALL_MAP, {"Today": {}}, market=market | {"word_of_mouth": {"model": "none"}}
     ).warnings
+
+
+@pytest.mark.parametrize(
+    "changes", ["{}\noptions: {{A: {{}}, B: {{cost_once: 1}}}}", "options:\n  A: {{}}\n  B:\n    {}"]
+)
+def test_removed_staff_whom_a_step_still_names_are_reported_and_the_hint_works(changes):
+    def list_hints(change):
+        steps = "{till: {served_by: [clerks, temps], service_time: 3 min}}"
+        journey = (
+            f"{{journey: Shop, arrivals: 9 per hour, staff: {{clerks: 2, temps: 3}}, touchpoints: {steps}}}"
+        )
+        indent = "\n    " if changes.startswith("options") else "\n"
+        scenario = parse_scenario(f"scenario: S\njourney: {journey}\n{changes.format(indent.join(change))}")
+        hints = [each.hint for each in scenario.warnings if each.path == "staff.temps"]
+        return hints, list(scenario.options[1].journey.staff)
+
+    removal = "remove: [staff.temps]"
+    assert list_hints([removal]) == (["also set served_by of till to other staff"], ["clerks", "temps"])
+    assert list_hints([removal, "set: {touchpoints.till.served_by: clerks}"]) == ([], ["clerks"])
