@@ -34,7 +34,7 @@ class Customer(cb.Model):
     patience: float
 
     @cb.process
-    def visit(self):  # noqa: D102 -- cimba compiles the body
+    def visit(self) -> None:  # noqa: D102 -- cimba compiles the body
         bank = self.branch
         me = cb.this_process()
         me.priority_set(self.priority)
@@ -78,7 +78,7 @@ class Branch(cb.Model):
     served: cb.Output[int]
 
     @cb.process
-    def arrivals(self):  # noqa: D102
+    def arrivals(self) -> None:  # noqa: D102
         while True:
             cb.hold(cb.random.exponential(1.0 / PEAK_RATE))
             now = cb.now()

@@ -38,7 +38,7 @@ def _build_scenario(delay: dict[str, Any], *, has_files: bool = False) -> dict[s
             "next": rules,
         }
 
-    decisions = [
+    decisions: list[dict[str, Any]] = [
         {"to": "leave", "outcome": "rejected", "probability": 0.25},
         {"to": "leave", "outcome": "paid"},
     ]
@@ -84,7 +84,7 @@ def measure_delay_ratio() -> float:
             return time.process_time() - started
 
         delayed, at_once = zip(*((measure(_DELAY), measure({})) for _ in range(3)), strict=True)
-    return min(delayed) / min(at_once)
+    return float(min(delayed) / min(at_once))
 
 
 def check_delay_ratio(ratio: float | None) -> list[str]:

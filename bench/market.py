@@ -16,6 +16,7 @@ from typing import Any
 import numpy as np
 
 from bench.machine import get_peak_memory_mb
+from journeysim.branch.simulate import simulate_batches
 from journeysim.journey import load_journey
 from journeysim.market import Bank, Market, MarketBranch, MarketOption, default_behaviour
 from journeysim.market.dynamics import banks
@@ -108,9 +109,9 @@ def build_market(people: int) -> MarketOption:
             Bank("Rival B", 0.25),
         ),
         network=DEFAULT_NETWORK,
-        first_day=date(2027, 1, 4),
+        start_date=date(2027, 1, 4),
         months=MONTHS,
-        burn_in_months=1,
+        warm_up_months=1,
     )
     return MarketOption("Today", market, default_behaviour())
 
@@ -177,10 +178,10 @@ def _instrument(clock: _Stopwatch) -> Iterator[None]:
 
         return inner
 
-    simulate, branch_out = banks.simulate_batches, OptionState.fork
+    branch_out = OptionState.fork
 
     def days(*args: Any, **kwargs: Any) -> Iterator[Any]:
-        batches = simulate(*args, **kwargs)
+        batches = simulate_batches(*args, **kwargs)
         next_batch = timed("engine", lambda: next(batches, None))
         while (batch := next_batch()) is not None:
             yield batch
@@ -192,7 +193,7 @@ def _instrument(clock: _Stopwatch) -> Iterator[None]:
     changes: list[tuple[Any, str, Any]] = [
         (banks, "simulate_batches", days),
         (OptionState, "fork", begin),
-        *((banks, name, timed("engine", getattr(banks, name))) for name in ("score_visits", "sum_scores")),
+        *((banks, name, timed("engine", getattr(banks, name))) for name in ("score_visits", "sum_ratings")),
         *(
             (projection, name, timed("visits", getattr(projection, name)))
             for name in ("simulate_visits", "update_satisfaction", "sample_stories", "spread_word_of_mouth")

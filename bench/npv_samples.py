@@ -13,10 +13,10 @@ import sys
 import time
 
 from journeysim.market import (
-    Alternative,
-    in_world,
-    project,
-    projection_metrics,
+    MarketOption,
+    apply_parameter_sample,
+    compute_projection_metrics,
+    project_options,
 )
 from journeysim.scenario import load_scenario
 
@@ -25,22 +25,23 @@ def sample_differences(path: str, samples: int, seeds: range) -> dict[str, objec
     """Return each option's NPV differences by parameter sample and seed, and CPU seconds per replication."""
     scenario = load_scenario(path)
     options = [
-        Alternative(option.name, option.market, option.behaviour, option.cost_per_year)
+        MarketOption(option.name, option.market, option.behaviour, option.cost_per_year)
         for option in scenario.options
         if option.market is not None
     ]
     differences: dict[str, list[list[float]]] = {
         each.name: [[] for _ in range(samples)] for each in options[1:]
     }
+    sampling = scenario.worlds  # type: ignore[attr-defined]  # the name that the last release knows
     began = time.process_time()
     for sample in range(samples):
-        sampled, _ = in_world(options, 0, scenario.seed, sample, scenario.worlds)
+        sampled, _ = apply_parameter_sample(options, 0, scenario.seed, sample, sampling)
         for seed in seeds:
-            results = project(
+            results = project_options(
                 sampled, 0, seed=seed, replication=sample, target_wait_min=scenario.target_wait_min
             )
             baseline, *others = (
-                next(row.value for row in projection_metrics(result) if row.metric == "worth_3_years")
+                next(row.value for row in compute_projection_metrics(result) if row.metric == "worth_3_years")
                 for result in results
             )
             for by_sample, npv in zip(differences.values(), others, strict=True):

@@ -92,7 +92,7 @@ def _time_work(work: Callable[[int], object], size: int) -> float:
     return time.process_time() - began
 
 
-def _run_days(days: int = 20, replications: int = 1, journey: object = FOLDER / "model_b.yaml") -> object:
+def _run_days(days: int = 20, replications: int = 1, journey: Path = FOLDER / "model_b.yaml") -> object:
     scenario = journeysim.what_if(journey, {}, days=days, replications=replications)
     return journeysim.run(scenario, jobs=1, steps=False, progress=None, reuse=False).metrics
 

@@ -125,7 +125,9 @@ def _time_answers() -> tuple[float, float, float]:
         command = [sys.executable, "-m", "journeysim", "run", "scenarios/lunch-hour.yaml", "--jobs", "2"]
         process = subprocess.Popen(
             [*command, "--lang", "en", "--runs-dir", folder],
-            **dict.fromkeys(("stdin", "stdout", "stderr"), terminal),
+            stdin=terminal,
+            stdout=terminal,
+            stderr=terminal,
             cwd=FOLDER.parent,
             env=make_first_run_environment(folder) | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
         )
