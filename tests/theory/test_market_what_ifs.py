@@ -164,9 +164,11 @@ def test_prices_and_hours_cost_customers_for_years() -> None:
 
 
 def test_entered_churn_rate_is_reproduced() -> None:
-    for worlds in ("none", "spread"):
+    for sampling in ("none", "spread"):
         known: dict[str, object] = {"Today": {"set": {"behaviour.churn.annual_rate": 0.46}}}
-        town = simulate_town("city-branch.yaml", 4, options=known, worlds=worlds, customers=12000, months=12)
+        town = simulate_town(
+            "city-branch.yaml", 4, options=known, parameter_sampling=sampling, customers=12000, months=12
+        )
         assert town.today.mean("churn_per_year") == pytest.approx(0.46, abs=0.015)
 
 

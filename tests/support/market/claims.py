@@ -83,7 +83,7 @@ def simulate_town(
     options: dict[str, object] | None = None,
     baseline: str = "Today",
     behaviour: str = "rules-of-thumb",
-    worlds: SamplingMethod = "none",
+    parameter_sampling: SamplingMethod = "none",
     **market: object,
 ) -> Town:
     """Simulate a market with a shipped map; ``journey`` is its file name under journeys/."""
@@ -99,7 +99,9 @@ def simulate_town(
         "behaviour": behaviour,
     }
     text = json.dumps(document, ensure_ascii=False)
-    return simulate_scenario(parse_scenario(text, "claims.yaml", ROOT / "journeys"), worlds=worlds)
+    return simulate_scenario(
+        parse_scenario(text, "claims.yaml", ROOT / "journeys"), parameter_sampling=parameter_sampling
+    )
 
 
 def simulate_shipped_town(name: str, replications: int) -> Town:
@@ -108,7 +110,7 @@ def simulate_shipped_town(name: str, replications: int) -> Town:
 
 
 def simulate_scenario(
-    scenario: Scenario, replications: int | None = None, worlds: SamplingMethod = "none"
+    scenario: Scenario, replications: int | None = None, parameter_sampling: SamplingMethod = "none"
 ) -> Town:
     """Simulate every option of a market scenario in this process."""
     alternatives = [
@@ -123,7 +125,7 @@ def simulate_scenario(
     for number in range(replications or scenario.replications):
         with record_months(alternatives[0].market.months) if alone else nullcontext(()) as months:
             run = project_options(
-                apply_parameter_sample(alternatives, baseline, scenario.seed, number, worlds)[0],
+                apply_parameter_sample(alternatives, baseline, scenario.seed, number, parameter_sampling)[0],
                 baseline,
                 seed=scenario.seed,
                 replication=number,
