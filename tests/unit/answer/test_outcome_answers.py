@@ -84,7 +84,8 @@ def get_column_numbers(run, heading):
         ("", 0),
         ("", 1800),
         pytest.param(MARKET, 0, marks=pytest.mark.slow, id="market-0"),
-        pytest.param(MARKET, 0.01, marks=[pytest.mark.slow, pytest.mark.claims], id="market-0.01"),
+        # This value is too small to make the NPV negative, but its loss still shows in whole euros.
+        pytest.param(MARKET, 1, marks=[pytest.mark.slow, pytest.mark.claims], id="market-1"),
     ],
 )
 def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits(market, value):
