@@ -21,15 +21,16 @@ class Timing:
     is_held: BoolArray  # shape (needs, follow-ups), whether the rule begins an open wait
     has_dated_waits: bool  # whether any does not
     is_queued: BoolArray  # shape (touchpoints,), whether a visit that starts here can reach a queue
+    needs_branch: BoolArray  # shape (touchpoints,), whether it can reach a queue or a custom rule
     must_stop: BoolArray  # shape (touchpoints,), whether such a visit can affect the open cases
     has_timed_contacts: bool  # whether a wait can end with a contact at a moment instead of on a date
     is_replayed: bool  # whether a contact during the day can move the beginning of another wait
 
 
-def compile_timing(journey: Journey, plan: BranchPlan) -> Timing:
-    """Return the cached `Timing` of a map."""
+def compile_timing(journey: Journey, plan: BranchPlan, ruled: frozenset[str]) -> Timing:
+    """Return the cached `Timing` of a map, given the touchpoints with custom rules."""
     parts = plan.touchpoint_plans, plan.queue_plans, plan.follow_ups, plan.group_plans
-    return _compile_timing(IdentityKey(journey, *parts))
+    return _compile_timing(IdentityKey(journey, *parts), ruled)
 
 
 def list_file_groups(plan: BranchPlan) -> list[int]:
@@ -39,7 +40,7 @@ def list_file_groups(plan: BranchPlan) -> list[int]:
 
 
 @lru_cache(maxsize=64)
-def _compile_timing(key: IdentityKey) -> Timing:
+def _compile_timing(key: IdentityKey, ruled: frozenset[str]) -> Timing:
     journey, points, queues, rules, _ = key.objects
     names = {name: number for number, name in enumerate(journey.touchpoints)}
     is_held = [
@@ -65,21 +66,26 @@ def _compile_timing(key: IdentityKey) -> Timing:
             elif target < LEAVE and (rule := FollowUp.decode_target(target)) < len(rules):
                 begins_wait[number] |= is_open[:, rule].any()
     has_queue = np.array([bool(point.queues) and not point.without_customer for point in points])
-    is_queued, leads_to_wait = (_flag_origins(reaches, each) for each in (has_queue, begins_wait))
+    # A custom rule can read any queue, and send the customer anywhere.
+    has_rule = np.array([name in ruled for name in names])
+    is_queued, needs_branch, leads_to_wait = (
+        _flag_origins(reaches, each) for each in (has_queue, has_queue | has_rule, begins_wait | has_rule)
+    )
     in_person, on_files = (
         {g for p in points if p.without_customer == is_file for q in p.queues for g in queues[q].groups}
         for is_file in (False, True)
     )
-    queues_matter = bool((has_queue & leads_to_wait).any() or in_person & on_files)
+    queues_matter = bool(ruled or (has_queue & leads_to_wait).any() or in_person & on_files)
     contacts = [number for number in timed - {LEAVE} if not points[number].without_customer]
     enquiries = [names[rule.enquiries[0]] for rule in rules if rule.enquiries]
     return Timing(
         is_held=is_open,
         has_dated_waits=not is_open.all(),
         is_queued=is_queued,
+        needs_branch=needs_branch,
         must_stop=leads_to_wait | (is_queued & queues_matter),
         has_timed_contacts=bool(contacts),
-        is_replayed=queues_matter and bool(is_queued[contacts + enquiries].any()),
+        is_replayed=queues_matter and bool(needs_branch[contacts + enquiries].any()),
     )
 
 

@@ -141,6 +141,13 @@ def list_overridden_rules(rules: OwnRules) -> list[str]:
     ]
 
 
+def find_ruled_touchpoints(rules: OwnRules | None, journey: Journey) -> frozenset[str]:
+    """Return the touchpoints at which a rule can change a visit's course, even if they have no queue."""
+    if rules is None or {"priority", "patience_min"}.issuperset(list_overridden_rules(rules)):
+        return frozenset()
+    return frozenset(journey.touchpoints if rules.asked_at is None else rules.asked_at)
+
+
 def check_custom_rules(
     rules: object, journeys: Iterable[Journey], *, in_market: bool = True
 ) -> list[Problem]:
