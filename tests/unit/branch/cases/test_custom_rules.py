@@ -7,6 +7,7 @@ import pytest
 
 import journeysim
 from journeysim.branch import ENGINES
+from journeysim.errors import RouteError
 
 DONE = [{"to": "leave", "outcome": "done"}]
 CHECK = {"served_by": "clerks", "lane": "back", "without_customer": True, "service_time": "4 min"}
@@ -88,3 +89,35 @@ def test_nobody_can_be_sent_to_a_queue_while_the_branch_is_closed():
         simulate(in_app, FromTheLetter("desk"), channels=channels)
     steps = simulate(in_app, FromTheLetter("desk", ("apply", "desk")), channels=channels)
     assert steps.filter(touchpoint="letter")["joined_min"].max() > 17 * 60
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("changes", "keys"),
+    [
+        ({"letter": {"channel": "app", "next": "desk"}}, {"channels": {"app": {"hours": "00:00-24:00"}}}),
+        (
+            {
+                "letter": {"next": "check"},
+                "check": CHECK | {"service_time": {"constant": "0 s"}, "next": "desk"},
+            },
+            {},
+        ),
+    ],
+    ids=["app", "file"],
+)
+def test_a_loop_of_contacts_must_take_time(changes, keys):
+    class BackToTheLetter(journeysim.OwnRules):
+        def __init__(self, minutes):
+            self.minutes = minutes
+
+        def starts_at(self, visit, touchpoint):
+            return "letter" if touchpoint == "desk" and visit.now_min < 12 * 60 else None
+
+        def service_min(self, visit, touchpoint):
+            return self.minutes if touchpoint == "letter" else None
+
+    with pytest.raises(RouteError, match="1000 contacts at the same moment, ending at desk"):
+        simulate(AFTER_A_DELAY | changes, BackToTheLetter(0), **keys)
+    steps = simulate(AFTER_A_DELAY | changes, BackToTheLetter(30), **keys)
+    assert steps.filter(touchpoint="desk")["joined_min"].min() >= 12 * 60
