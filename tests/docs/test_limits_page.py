@@ -49,6 +49,7 @@ CONSTANTS = {
     "Arrivals per hour, with all factors": "journey.checks.check_days.MAX_PER_HOUR",
     "Likely steps of a loop": "journey.checks.routes.MAX_STEPS",
     "Steps of one visit": "branch.engines.steps.MAX_STEPS",
+    "Contacts of one case at one moment": "branch.cases.same_day.MAX_STEPS",
     "Warm-up for cases, days": "branch.cases.warm_up.MAX_WARM_UP_DAYS",
     "Simulated days": "scenario.file_format.Days",
     "Combinations of a grid": "scenario.options.MAX_GRID_SIZE",

@@ -91,6 +91,17 @@ def test_nobody_can_be_sent_to_a_queue_while_the_branch_is_closed():
     assert steps.filter(touchpoint="letter")["joined_min"].max() > 17 * 60
 
 
+class BackToTheLetter(journeysim.OwnRules):
+    def __init__(self, minutes):
+        self.minutes = minutes
+
+    def starts_at(self, visit, touchpoint):
+        return "letter" if touchpoint == "desk" and visit.now_min < 12 * 60 else None
+
+    def service_min(self, visit, touchpoint):
+        return self.minutes if touchpoint == "letter" else None
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "keys"),
@@ -107,17 +118,17 @@ def test_nobody_can_be_sent_to_a_queue_while_the_branch_is_closed():
     ids=["app", "file"],
 )
 def test_a_loop_of_contacts_must_take_time(changes, keys):
-    class BackToTheLetter(journeysim.OwnRules):
-        def __init__(self, minutes):
-            self.minutes = minutes
-
-        def starts_at(self, visit, touchpoint):
-            return "letter" if touchpoint == "desk" and visit.now_min < 12 * 60 else None
-
-        def service_min(self, visit, touchpoint):
-            return self.minutes if touchpoint == "letter" else None
-
     with pytest.raises(RouteError, match="1000 contacts at the same moment, ending at desk"):
         simulate(AFTER_A_DELAY | changes, BackToTheLetter(0), **keys)
     steps = simulate(AFTER_A_DELAY | changes, BackToTheLetter(30), **keys)
     assert steps.filter(touchpoint="desk")["joined_min"].min() >= 12 * 60
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_delay_turns_an_endless_loop_into_one_round_a_day(engine):
+    check = CHECK | {"service_time": {"constant": "0 s"}, "next": [{"to": "desk", "after": "1 day"}]}
+    steps = simulate(
+        {"apply": {"next": "letter"}, "letter": {"next": "check"}, "check": check}, BackToTheLetter(0), engine
+    )
+    letters = steps.filter(touchpoint="letter", need="cash")  # only the rule sends these
+    assert letters["case_id"].n_unique() == letters.height > 5
