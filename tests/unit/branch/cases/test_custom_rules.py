@@ -16,8 +16,8 @@ AFTER_A_FILE = {"apply": {"next": "check"}, "check": CHECK | {"next": "letter"}}
 WAITS = pytest.mark.parametrize("wait", [AFTER_A_DELAY, AFTER_A_FILE], ids=["delay", "file"])
 
 
-def simulate(changes, rules=None, engine="compiled", **keys):
-    """Return the steps of a day on which applicants get a letter, and other customers come to the desk."""
+def simulate(changes, rules=None, engine="compiled", days=1, **keys):
+    """Return the steps of days on which applicants get a letter, and other customers come to the desk."""
     steps = {
         "apply": {"served_by": "clerks", "service_time": "5 min"},
         "letter": {"service_time": "1 min", "next": DONE},
@@ -31,7 +31,7 @@ def simulate(changes, rules=None, engine="compiled", **keys):
         "outcomes": {"done": {"kind": "success"}},
         "touchpoints": {name: steps.get(name, {}) | changes.get(name, {}) for name in steps | changes},
     }
-    scenario = journeysim.what_if(journey | keys, days=1, replications=1)
+    scenario = journeysim.what_if(journey | keys, days=days, replications=1)
     return journeysim.run(scenario, rules=rules, engine=engine, jobs=1, progress=None).steps
 
 
@@ -127,8 +127,8 @@ def test_a_loop_of_contacts_must_take_time(changes, keys):
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_delay_turns_an_endless_loop_into_one_round_a_day(engine):
     check = CHECK | {"service_time": {"constant": "0 s"}, "next": [{"to": "desk", "after": "1 day"}]}
-    steps = simulate(
-        {"apply": {"next": "letter"}, "letter": {"next": "check"}, "check": check}, BackToTheLetter(0), engine
-    )
+    changes = {"apply": {"next": "letter"}, "letter": {"next": "check"}, "check": check}
+    steps = simulate(changes, BackToTheLetter(0), engine, days=3)
     letters = steps.filter(touchpoint="letter", need="cash")  # only the rule sends these
-    assert letters["case_id"].n_unique() == letters.height > 5
+    assert letters.n_unique(["case_id", "day"]) == letters.height > 5
+    assert letters.group_by("case_id").len()["len"].max() == 3
