@@ -27,6 +27,8 @@ extensions = [
 exclude_patterns = ["_extensions"]
 myst_enable_extensions = ["dollarmath", "deflist"]
 myst_heading_anchors = 4
+# Only quotes and ellipses are typeset, so a flag keeps its two hyphens.
+smartquotes_action = "qe"
 # "$100 or more, but less than $500" is money.
 myst_dmath_allow_digits = False
 # MathML is written while the site is made; a script that shows formulas would have to come from a network.

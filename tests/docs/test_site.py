@@ -55,6 +55,7 @@ def test_site_builds_and_is_self_contained(tmp_path: Path) -> None:
     links_and_files_within_the_site_are_there(site, trees)
     pages_fit_a_phone_and_say_their_language(trees)
     formulas_are_mathml(trees)
+    assert "with --save-steps" in "".join(trees["explanation/speed.html"].itertext())
 
 
 def every_page_of_docs_is_made(trees: dict[str, ET.Element]) -> None:
