@@ -1,6 +1,6 @@
 """The CPU time of a second question, and a quick check of the speed goals: ``python -m bench.goals``.
 
-The check times only the commands that must be faster than in the last release, and saves nothing.
+The check times only the main example and the commands with a stricter limit, and saves nothing.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from pathlib import Path
 from bench.release import (
     GOALS,
     LAST_RELEASE,
+    MAIN_RUN,
     ROOT,
     check_out,
     find_slowdowns,
@@ -98,7 +99,7 @@ def main() -> int:
     only, failures = parser.parse_args().only, []
     if only != "second":
         with check_out(LAST_RELEASE) as release:
-            print_pairs(pairs := measure_pairs(release, GOALS))
+            print_pairs(pairs := measure_pairs(release, [MAIN_RUN, *GOALS]))
         failures += find_slowdowns(pairs)
     if only != "first":
         print_second_questions(questions := measure_second_questions())
