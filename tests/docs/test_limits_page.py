@@ -47,7 +47,7 @@ CONSTANTS = {
     "Duration, days": ("journey.yaml.scalars.MAX_DURATION_MIN", DAY_MIN),
     "Segments × needs × touchpoints": "journey.checks.check.MAX_COMBINATIONS",
     "Arrivals per hour, with all factors": "journey.checks.check_days.MAX_PER_HOUR",
-    "Likely steps of a loop": "journey.checks.routes.MAX_STEPS",
+    "Steps in a routing loop": "journey.checks.routes.MAX_STEPS",
     "Steps of one visit": "branch.engines.steps.MAX_STEPS",
     "Contacts of one case at one moment": "branch.cases.same_day.MAX_STEPS",
     "Warm-up for cases, days": "branch.cases.warm_up.MAX_WARM_UP_DAYS",
