@@ -88,6 +88,9 @@ _OWN_MEANINGS = {
 }
 """Descriptions of the parameters that share one general description in the schema."""
 
+_ALWAYS_KNOWN = frozenset({"churn.for_service", "complaints.media"})
+"""Parameters whose entered value counts even if an earlier version did not list it under ``known``."""
+
 
 @dataclass(frozen=True)
 class LoadedBehaviour:
@@ -394,7 +397,9 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
         )
         warnings.append(make_problem(document, (), problem))
     known = data.get("known")
-    entered = frozenset(known) if isinstance(known, list) else _find_entered_parameters(data)
+    entered = _find_entered_parameters(data)
+    if isinstance(known, list):
+        entered = frozenset(known) | (entered & _ALWAYS_KNOWN)
     base = _read_preset(preset).base
     entered |= _find_entered_effects(data, base)
     if has_all_sections(data):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable
+from collections.abc import Hashable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -72,6 +72,11 @@ class OpenCases:
     def count_files(self) -> dict[str, int]:
         """Return the number of files in each queue, which between two days includes the interrupted ones."""
         return {queue: len(files) for queue, files in self.backlog.queues.items() if isinstance(queue, str)}
+
+    def rename_needs(self, names: Mapping[str, str]) -> None:
+        """Give the needs of the cases their new names."""
+        for case in self.cases.values():
+            case.need = names.get(case.need, case.need)
 
     def drop_people(self, is_gone: BoolArray) -> None:
         """Withdraw the cases of people who have left the bank or the market, shape (people,)."""

@@ -11,6 +11,7 @@ import numpy as np
 
 from journeysim.branch.cases.delays import draw_rule_minutes
 from journeysim.branch.cases.legs import DELAY, UNFINISHED, WORK, Leg, Wait
+from journeysim.branch.cases.needs import list_need_starts, match_needs
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.plan import BranchPlan, StepOutcome
 from journeysim.branch.sampling.draws import Draws
@@ -41,8 +42,9 @@ class Origins:
         """Return the visits' random inputs under the given map."""
         key, first = id(plan.touchpoint_plans), self._first
         if key not in self._cache:  # the entry keeps the plan, and so its id, alive
+            names = match_needs(list_need_starts(first.plan), list_need_starts(plan))
             need = np.array(
-                [plan.needs.index(name) if name in plan.needs else 0 for name in first.plan.needs]
+                [plan.needs.index(names[name]) if name in names else 0 for name in first.plan.needs]
             )
             arrivals = replace(first.arrivals, need=need[first.arrivals.need])
             self._cache[key] = Draws(replace(plan, recorded=None), arrivals, (), first.streams)

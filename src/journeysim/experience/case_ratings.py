@@ -1,0 +1,90 @@
+"""The share of satisfied cases, in which each case counts once, on the day on which it ends."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+
+from journeysim.branch import Metric, OpenDay, SimulatedDays, hash_name
+from journeysim.experience.cases import CaseMemory, ScoredCases
+from journeysim.experience.outcomes import FeltEndings
+from journeysim.experience.parameters import ExperienceRules
+from journeysim.experience.perception import ExperiencePlan
+from journeysim.experience.visits import VisitScores
+from journeysim.statistics import divide_or_nan
+from journeysim.units import BoolArray
+
+CaseRatings = Counter[tuple[str, int, bool]]
+"""Numbers of cases by scope, by the segment's index or `hash_name` of the need, and by whether satisfied."""
+
+_MAX_NEW_ROWS = 100_000
+"""The impressions that are collected before finished cases are counted and forgotten."""
+
+
+def count_ratings(scored: ScoredCases, rules: ExperienceRules, among: BoolArray | bool = True) -> CaseRatings:
+    """Count the cases that have ended. A postscript to a case that has been counted is no case of its own."""
+    counts, ratings = scored.has_ended & (scored.cases.contact == 1) & among, CaseRatings()
+    is_satisfied = scored.score[counts] >= rules.visits.satisfied_score
+    for scope, column in (("segment", scored.cases.segment), ("need", scored.cases.need)):
+        cells, sizes = np.unique(2 * column[counts] + is_satisfied, return_counts=True)
+        for cell, size in zip(cells.tolist(), sizes.tolist(), strict=True):
+            ratings[scope, cell // 2, bool(cell % 2)] = size
+    return ratings
+
+
+def iter_case_metrics(
+    ratings: CaseRatings, segments: Sequence[str], needs: Sequence[str]
+) -> Iterator[Metric]:
+    """Yield the share of satisfied cases overall, by segment and by need."""
+
+    def compute_share(scope: str, *keys: int) -> tuple[str, float]:
+        good, bad = (sum(ratings[scope, key, flag] for key in keys) for flag in (True, False))
+        return "good_cases_fraction", divide_or_nan(good, good + bad)
+
+    yield Metric("all", "", *compute_share("segment", *range(len(segments))))
+    for number, segment in enumerate(segments):
+        yield Metric("segment", segment, *compute_share("segment", number))
+    for need in needs:
+        yield Metric("need", need, *compute_share("need", hash_name(need)))
+
+
+@dataclass
+class CaseCounter:
+    """Counts the ratings of a replication's cases, whose batches of days can come in any order."""
+
+    days: Sequence[OpenDay]  # in order, including the warm-up
+    rules: ExperienceRules
+    _by_part: dict[int, CaseRatings] = field(default_factory=dict)
+    _memory: CaseMemory = field(default_factory=CaseMemory)
+    _seen: list[int] = field(default_factory=list)  # the numbers of the days added
+    _row_limit: int = _MAX_NEW_ROWS
+
+    def add(
+        self, batch: SimulatedDays, scores: VisitScores, felt: FeltEndings | None, experience: ExperiencePlan
+    ) -> None:
+        """Add the contacts and endings of some days."""
+        self._memory = self._memory.add(batch, scores, felt, experience)
+        self._seen += [day.number for day in batch.days]
+        last_day = self.days[len(self._seen) - 1].number
+        if self._memory.count_rows() > self._row_limit and max(self._seen) == last_day:  # no day is missing
+            self._count_until(last_day)
+
+    def finish(self) -> dict[int, CaseRatings]:
+        """Return the ratings for each block of days; see `OpenDay.part`."""
+        if self._seen:
+            self._count_until(self.days[-1].number)
+        return self._by_part
+
+    def _count_until(self, last_day: int) -> None:
+        scored, self._memory = self._memory.recall(last_day, self.rules)
+        self._row_limit = self._memory.count_rows() + _MAX_NEW_ROWS
+        numbers, parts = np.array([(day.number, day.part) for day in self.days]).T
+        position = numbers.searchsorted(np.fmin(scored.cases.end_day, last_day))
+        for part in set(parts[numbers >= 0].tolist()):
+            is_in_part = ((parts == part) & (numbers >= 0))[position]
+            self._by_part.setdefault(part, CaseRatings()).update(
+                count_ratings(scored, self.rules, is_in_part)
+            )
