@@ -193,3 +193,72 @@ def test_work_that_added_staff_take_over_at_a_shared_queue_is_not_freed():
     hours = {each.name: each.hours.change for each in card.get_workloads(option) if each.is_changed}
     assert hours["advisers"] < 0 < hours["tellers"]
     assert find_freed_time(card, option) is None
+
+
+DONE = {"to": "leave", "outcome": "done"}
+
+
+def compare_at_desk(changes, replications=4, **settings):
+    """Return the scorecard and the only option of a branch with a counter and a rarer second visit."""
+    routes = [{"to": "advice", "probability": 0.2, "after": "1 day"}, DONE]
+    journey = {
+        "journey": "Desk",
+        "arrivals": "10 per hour",
+        "patience": "20 min",
+        "margin_per_year": 300,
+        "outcomes": {"done": {"kind": "success"}},
+        "staff": {name: {"count": 3, "cost_per_hour": 30} for name in ("tellers", "advisers")},
+        "touchpoints": {
+            "counter": {"served_by": "tellers", "service_time": {"constant": "6 min"}, "next": routes},
+            "advice": {"served_by": "advisers", "service_time": {"constant": "30 min"}, "next": [DONE]},
+        },
+    }
+    options = {"Today": {}, "Changed": {"set": changes}}
+    scenario = {"scenario": "Desk", "journey": journey, "options": options, **(settings or {"days": 10})}
+    card = Scorecard(journeysim.run(scenario, replications=replications, jobs=1, steps=False, progress=None))
+    return card, card.others[0]
+
+
+WAIT = {"queues.counter.extra_wait": "15 min"}
+YEAR = {"market": {"customers": 1000, "months": 12}}
+IMPATIENT = [{"to": "advice", "probability": 0.2, "after": "1 day", "patience": "1 day"}, DONE]
+
+
+@pytest.mark.parametrize(
+    ("changes", "settings"),
+    [
+        ({"queues.advice.extra_wait": "15 min"}, {}),
+        ({"touchpoints.counter.next": IMPATIENT}, {}),
+        ({"touchpoints.counter.failure_rate": 0.4, "touchpoints.counter.if_failed": "leave"}, {}),
+        pytest.param(WAIT, YEAR, marks=pytest.mark.slow),
+    ],
+)
+def test_work_of_customers_who_give_up_or_leave_is_not_freed(changes, settings):
+    card, option = compare_at_desk(changes, **settings)
+    assert any(each.hours.after < 0.8 * each.hours.before for each in card.get_workloads(option))
+    assert find_freed_time(card, option) is None
+    assert decide(card.run).verdict is not Verdict.TRADE_OFF
+
+
+@pytest.mark.parametrize(
+    "faster", [{"touchpoints.counter.service_time.constant": "3 min"}, {"staff.tellers.time_factor": 0.5}]
+)
+def test_only_time_saved_on_the_remaining_customers_is_freed(faster):
+    card, option = compare_at_desk(WAIT | faster)
+    (tellers,) = (each for each in card.get_workloads(option) if each.name == "tellers")
+    freed = find_freed_time(card, option)
+    assert (freed.groups, freed.hours) == (("tellers",), pytest.approx(tellers.hours.after))
+
+
+@pytest.mark.parametrize("replications", [1, 2])
+@pytest.mark.parametrize(
+    ("changes", "cost"),
+    [
+        ({"staff.tellers.count": 4}, 240),
+        ({"staff.tellers.count": 2}, -240),
+        ({"staff.advisers.cost_per_hour": 40}, 240),
+    ],
+)
+def test_wages_count_however_few_the_replications(changes, cost, replications):
+    card, option = compare_at_desk(changes, replications, days=2)
+    assert card.compute_extra_cost(option) == approx(cost)

@@ -6,5 +6,6 @@
 - ``scorecard``: the figures behind every sentence and table of the answer. It builds on ``comparison`` (costs
   and volumes), ``effects`` (which differences count) and ``uncertainty`` (the distribution of the NPV).
 - ``workloads``, ``backlogs`` and ``backlog_peaks``: the staff's time, and the files that wait for it.
+- ``lost_work``: that time without the work of customers whom an option loses.
 - ``break_even``: the effect that an option's programmes need in order to pay off.
 """
