@@ -1,8 +1,8 @@
 """Backwards compatibility for the former names of modules, classes, functions and constants.
 
 The table covers the imports that released guides and notebooks use, and the names in the ``__all__`` of each
-top-level package in version 0.4.1. Using a renamed name issues a `DeprecationWarning`, but using a name that
-only moved does not. The package itself uses none of these names.
+top-level package in version 0.4.1, and of ``demo`` in 0.7.0. Using a renamed name issues a
+`DeprecationWarning`, but using a name that only moved does not. The package itself uses none of these names.
 """
 
 from __future__ import annotations
@@ -138,6 +138,23 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "LessonPage": "teach:LessonPage",
         "is_lesson": "teach:is_lesson",
         "load_lesson": "teach:load_lesson",
+        "PlaybackDay": "teach:PlaybackDay",
+        "ProgressFactory": "teach:ProgressFactory",
+        "add_translations": "teach:add_translations",
+        "build_lesson_schema": "teach:build_lesson_schema",
+        "describe_lesson_verdict": "teach:describe_lesson_verdict",
+        "fill_placeholders": "teach:fill_placeholders",
+        "find_lesson_warnings": "teach:find_lesson_warnings",
+        "find_next_lesson": "teach:find_next_lesson",
+        "find_translated_file": "teach:find_translated_file",
+        "format_ratio": "teach:format_ratio",
+        "ignore_progress": "teach:ignore_progress",
+        "load_lessons": "teach:load_lessons",
+        "pack_days": "teach:pack_days",
+        "parse_lesson": "teach:parse_lesson",
+        "simulate_lesson": "teach:simulate_lesson",
+        "simulate_playback_day": "teach:simulate_playback_day",
+        "DEFAULT_PORT": "pages.server:DEFAULT_PORT",
         "PageServer": "pages.server:PageServer",
         "Begin": "teach:ProgressFactory",
         "ShownDay": "teach:PlaybackDay",

@@ -1,18 +1,22 @@
-"""Imports that worked with earlier releases still work."""
+"""Imports and field names that worked with earlier releases still work."""
 
 from __future__ import annotations
 
 import importlib
 import inspect
+import json
 import re
 import subprocess
 import sys
 import warnings
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+import journeysim
 from journeysim.former_names import FORMER_NAMES, FormerModuleFinder
+from journeysim.search import Change
 
 _LINES = Path(__file__).with_name("exports-0.4.1.txt").read_text(encoding="utf-8").replace("\n    ", " ")
 RELEASED_EXPORTS = {package: names.split() for package, names in re.findall(r"(\w+): (.*)", _LINES)}
@@ -83,3 +87,57 @@ def test_leftover_folder_does_not_hide_a_former_package(tmp_path):
     assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]).loader is not None
     (tmp_path / "demo" / "__init__.py").touch()
     assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]) is None
+
+
+def test_demo_has_the_names_of_0_7_0():
+    demo = importlib.import_module("journeysim.demo")
+    names = """DEFAULT_PORT FIRST_LESSON Lesson LessonPage PageServer PlaybackDay ProgressFactory
+    add_translations build_lesson_schema describe_lesson_verdict fill_placeholders find_lesson_warnings
+    find_next_lesson find_translated_file format_ratio ignore_progress is_lesson load_lesson load_lessons
+    pack_days parse_lesson simulate_lesson simulate_playback_day"""
+    assert [name for name in names.split() if not hasattr(demo, name)] == []
+
+
+def test_change_recognises_either_name():
+    former, current = (
+        Change(key, {"set": {f"staff.a.{key}": 1}}) for key in ("attentive", "attentive_share")
+    )
+    assert (former.teaches, current.teaches, former.fits(current)) == (True, True, False)
+
+
+@pytest.mark.filterwarnings("ignore:Pydantic serializer warnings")  # about the defaults of tagged unions
+@pytest.mark.parametrize("name", ["fails", "failure_rate"])
+@pytest.mark.parametrize("step", ["counter", "__all__"])
+def test_dumps_take_either_name_at_any_depth(name, step):
+    journey = journeysim.load_journey("city-branch").set("touchpoints.counter.failure_rate", 0.05)
+    selection = {"touchpoints": {step: {name}}}
+    for dump in (journey.model_dump, lambda **options: json.loads(journey.model_dump_json(**options))):
+        assert dump()["touchpoints"]["counter"][name] == 0.05
+        assert dump(include=selection)["touchpoints"]["counter"] == {name: 0.05}
+        assert not {"fails", "failure_rate"} & {*dump(exclude=selection)["touchpoints"]["counter"]}
+
+
+def test_json_with_both_names_validates_again():
+    money = journeysim.load_scenario("four-tellers").behaviour.behaviour.money
+    assert type(money).model_validate_json(money.model_dump_json(indent=2)) == money
+
+
+@pytest.mark.filterwarnings("ignore:Pydantic serializer warnings")
+def test_json_spells_paths_like_the_key_above_them():
+    dump = json.loads(journeysim.load_scenario("four-tellers").behaviour.behaviour.model_dump_json())
+    assert (
+        dump["worlds"]["leaving"]["leaving.per_year"]
+        == dump["parameter_sampling"]["leaving"]["churn.annual_rate"]
+    )
+
+
+def test_replace_takes_former_field_names():
+    scenario = journeysim.load_scenario("tests/kept/3/loans.yaml")
+    option = scenario.baseline_option
+    assert replace(scenario, worlds="none").parameter_sampling == "none"
+    assert replace(scenario, resolved={**scenario.resolved, "seed": 9}).settings == {
+        **scenario.settings,
+        "seed": 9,
+    }
+    assert replace(option, since=option.days[1].date).implemented_on == option.days[1].date
+    assert replace(option.market, burn_in_months=5).warm_up_months == 5

@@ -568,6 +568,8 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
     for language in LANGUAGES:
         with use_language(language):
             texts[language] = asdict(build_summary())
+        if figures := texts[language]["figures"]:
+            figures["title"] = figures["caption"]  # its name before version 0.8
     since = _read_month_file(month.folder).get(_SINCE_KEY, {})
     if month.month is not None:
         lasting = {

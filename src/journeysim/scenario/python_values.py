@@ -9,7 +9,16 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, preview_value
-from journeysim.journey import MAX_COUNT, Document, Journey, Patch, build_patches, to_plain_data, to_short_map
+from journeysim.journey import (
+    MAX_COUNT,
+    Document,
+    Journey,
+    Patch,
+    build_patches,
+    require_unedited,
+    to_plain_data,
+    to_short_map,
+)
 from journeysim.language import lazy_format
 from journeysim.market import attach_networks
 from journeysim.tables import normalise_text
@@ -79,6 +88,7 @@ def build_document(scenario: Mapping[str, Any]) -> Document:
     if not isinstance(journey, Journey):
         data = convert_settings({"scenario": "What if", **scenario}, attached)
         return Document(data, "", Path(), attached=attached)
+    require_unedited(journey)
     plan = to_short_map(journey.document)
     data = convert_settings({"scenario": "What if", **scenario, "journey": {}}, attached)
     marks = {("journey", *loc): mark for loc, mark in plan.marks.items()}

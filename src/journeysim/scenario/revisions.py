@@ -10,7 +10,7 @@ from typing import Any
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey import Document, FilePosition, Journey, NodePosition, adopt_names
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
-from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource
+from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource, require_unedited_maps
 from journeysim.scenario.scenario_loader import (
     MAP_REQUIRED_MESSAGE,
     is_scenario,
@@ -125,6 +125,7 @@ Scenario._add_changes = _add_changes  # the class cannot import the loader, whic
 def _get_source(scenario: Scenario) -> ScenarioSource:
     if scenario.source is None:
         raise InputError.at("scenario", "a scenario from a file or from what_if is required")
+    require_unedited_maps(scenario)
     return scenario.source
 
 

@@ -37,6 +37,7 @@ from journeysim.journey import (
     build_journey,
     has_recorded_days,
     load_journey,
+    require_unedited,
     use_recorded_days,
 )
 from journeysim.language import lazy_format
@@ -148,6 +149,7 @@ def predict_days(
         The map or the records cannot be read, or they do not match.
     """
     journey = path if isinstance(path, Journey) else load_journey(path)
+    require_unedited(journey)
     replay = Replay(parse_date_argument("first", first), roster, replications, seed, progress, date_order)
     records = read_records(
         logs, columns=columns, zone=zone, date_order=date_order, place=place, country=journey.country
