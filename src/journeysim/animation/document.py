@@ -29,7 +29,7 @@ from journeysim.language import Language, _, get_language, join_sentences, lazy_
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
 from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
-from journeysim.report.drawing.sample import describe_replay
+from journeysim.report.drawing.sample import choose_drawn_run, describe_replay
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
@@ -113,6 +113,7 @@ def animate(
         others = [name for name in run if name != baseline]
         subject = recommend_option(run, "page").subject
         option = subject if subject in others else next(iter(others), None)
+    run = choose_drawn_run(run)
     with use_language(run.scenario.spoken(language)):
         data = build_animation(
             run, build_slide(run, compare=None if option == baseline else option, need=need)

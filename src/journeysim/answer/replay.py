@@ -1,19 +1,20 @@
 """The rule for tables that are built by simulating a run again: the replay must reproduce the run's metrics.
 
 Random numbers are counter-based, so a replay is exact unless the model, the inputs or the custom rules have
-changed. The version that saved the run therefore does not matter, only the numbers do.
+changed. A run of an earlier version cannot be reproduced, so its tables come with a warning instead.
 """
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterable, Iterator, Mapping
 
 import polars as pl
 
 from journeysim.answer.estimates.comparable_metrics import make_metrics_comparable
 from journeysim.branch import Metric, OwnRules
-from journeysim.errors import InputError, format_shell_command
-from journeysim.language import lazy_format
+from journeysim.errors import InputError, InputWarning
+from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.running import RunData, get_run_header
 from journeysim.running.tasks import (
     METRICS_SCHEMA,
@@ -26,12 +27,23 @@ from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS
 _RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9
 """Processors differ in the last bits of exp and log."""
 
+NEW_TABLE_WARNING = gettext_noop(
+    "an earlier version saved this run, so this table comes wholly from a new simulation and may differ from "
+    "the saved results"
+)
+
 MetricsByOption = Mapping[str, Iterable[Metric]]
 
 
 def is_of_earlier_version(run: RunData) -> bool:
     """Return whether a run was saved by a version whose results may differ from this one's."""
     return run.folder is not None and get_run_header(run).results != RESULTS
+
+
+def warn_of_new_simulation(run: RunData) -> None:
+    """Issue an `InputWarning` if a table is about to be built for a run of an earlier version."""
+    if is_of_earlier_version(run):
+        warnings.warn(f"{locate_run(run)}: {_(NEW_TABLE_WARNING)}", InputWarning, stacklevel=2)
 
 
 def replay_tasks(
@@ -45,6 +57,7 @@ def replay_tasks(
         See `require_custom_rules` and `check_replay`.
     """
     require_custom_rules(run, rules)
+    warn_of_new_simulation(run)
     for replication in replications:
         results = [each for task in tasks for each in deserialise_task(task).run_replication(replication)]
         check_replay(run, rules, replication, {result.option: result.metrics for result in results})
@@ -64,22 +77,17 @@ def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
 
 
 def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics: MetricsByOption) -> None:
-    """Raise `InputError` unless the replay of a replication agrees with the run on the metrics of both."""
-    if _reproduces(run, replication, metrics):
+    """Raise `InputError` if the replay of a replication disagrees with a run of this version."""
+    if is_of_earlier_version(run) or _reproduces(run, replication, metrics):
         return
     problem = "simulating the run again gave different results, so this table would not match the run"
-    found, hint = "", "run the scenario again"
-    if is_of_earlier_version(run):
-        found = lazy_format("RESULTS {}, now {}", get_run_header(run).results, RESULTS)
+    hint = "run the scenario again"
     if rules is not None:
         hint = (
             "pass the same custom rules as in the original run; they must use month.uniform and "
             "month.memory instead of keeping their own state"
         )
-    elif found and run.folder is not None:
-        command = format_shell_command(["journeysim", "run", str(run.folder / "scenario.yaml")])
-        hint = lazy_format("run it again with {}, and use the new run", command)
-    raise InputError.at(locate_run(run), problem, found, hint)
+    raise InputError.at(locate_run(run), problem, hint=hint)
 
 
 def locate_run(run: RunData) -> str:

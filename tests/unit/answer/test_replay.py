@@ -1,4 +1,4 @@
-"""Tables that need a new simulation are refused only if it does not reproduce the run's metrics."""
+"""Tables that need a new simulation must reproduce the run, unless an earlier version saved it."""
 
 from __future__ import annotations
 
@@ -7,20 +7,18 @@ from pathlib import Path
 
 import polars as pl
 import pytest
+from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim import InputError
-from journeysim.scenario import RESULTS
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
 TABLES = ("cases", "timeline", "stories", "network", "customers")
 
 
 @pytest.fixture(scope="module")
-def earlier():
-    run = journeysim.open_run(EARLIER)
-    assert f"version 20, and a new run would use version {RESULTS}" in run.notes[0]
-    return run
+def current():
+    return journeysim.run(journeysim.open_run(EARLIER).scenario, jobs=1, steps=False, progress=None)
 
 
 def scale(run, metric, factor):
@@ -30,32 +28,49 @@ def scale(run, metric, factor):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("table", TABLES)
-def test_an_earlier_run_that_is_reproduced_has_every_table(earlier, table):
-    assert getattr(earlier, table).height
+def test_tables_of_an_old_run_come_from_a_new_simulation_with_a_warning(current, table):
+    old = scale(journeysim.open_run(EARLIER), "utilisation", 2)
+    with pytest.warns(journeysim.InputWarning, match="wholly from a new simulation"):
+        assert getattr(old, table).equals(getattr(current, table))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("table", TABLES)
-def test_one_different_metric_refuses_every_table(earlier, table):
-    with pytest.raises(InputError, match=r"gave different results.*RESULTS 20, now.*scenario\.yaml"):
-        getattr(scale(earlier, "utilisation", 1.0001), table)
-
-
-def test_rounding_errors_and_metrics_of_one_version_do_not_count(earlier):
-    rounded = scale(earlier, "utilisation", 1 + 1e-10)
-    renamed = rounded.metrics.with_columns(pl.col("metric").replace({"lost": "no_longer_defined"}))
-    assert replace(rounded, metrics=renamed).stories.equals(earlier.stories)
-
-
-def test_a_run_that_shares_no_metric_with_its_replay_is_refused(earlier):
-    with pytest.raises(InputError, match="gave different results"):
-        _ = replace(earlier, metrics=earlier.metrics.with_columns(pl.col("metric") + "_old")).stories
+def test_an_old_run_still_needs_its_custom_rules(table):
+    with pytest.raises(InputError, match="needs its custom rules"):
+        getattr(replace(journeysim.open_run(EARLIER), _has_custom_rules=True), table)
 
 
 @pytest.mark.slow
-def test_cases_of_a_market_can_be_chosen_by_replication(earlier):
-    both = earlier.trace([0, 1])
-    assert both.cases.filter(replication=0).equals(earlier.cases)
+@pytest.mark.parametrize("table", ["cases", "summary"])
+def test_export_says_whether_a_table_is_simulated_anew(table, tmp_path):
+    done = command("export", str(EARLIER), "--format", "csv", "--table", table, "-o", str(tmp_path / "t.csv"))
+    assert (done.returncode, "new simulation" in done.stderr) == (0, table == "cases")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("table", [name for name in TABLES if name != "network"])
+def test_one_different_metric_refuses_every_simulated_table(current, table):
+    with pytest.raises(InputError, match="gave different results"):
+        getattr(scale(current, "utilisation", 1.0001), table)
+
+
+@pytest.mark.slow
+def test_rounding_errors_and_metrics_of_one_version_do_not_count(current):
+    rounded = scale(current, "utilisation", 1 + 1e-10)
+    renamed = rounded.metrics.with_columns(pl.col("metric").replace({"lost": "no_longer_defined"}))
+    assert replace(rounded, metrics=renamed).stories.equals(current.stories)
+
+
+@pytest.mark.slow
+def test_a_run_that_shares_no_metric_with_its_replay_is_refused(current):
+    with pytest.raises(InputError, match="gave different results"):
+        _ = replace(current, metrics=current.metrics.with_columns(pl.col("metric") + "_old")).stories
+
+
+@pytest.mark.slow
+def test_cases_of_a_market_can_be_chosen_by_replication(current):
+    both = current.trace([0, 1])
+    assert both.cases.filter(replication=0).equals(current.cases)
     assert set(both.timeline["replication"]) == {0, 1}
 
 

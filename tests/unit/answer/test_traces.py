@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shlex
 from dataclasses import replace
 
 import networkx as nx
@@ -142,7 +141,7 @@ def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved_run, tmp_pa
 
 
 @pytest.mark.slow
-def test_a_run_of_another_version_is_refused_only_if_its_metrics_differ(tmp_path):
+def test_a_run_of_another_version_keeps_its_steps_and_gets_new_stories(tmp_path):
     new = simulate(town(network=GRAPH, months=1), out=tmp_path / "old", steps=True)
     header = json.loads((new.folder / "run.json").read_text())
     (new.folder / "run.json").write_text(json.dumps(header | {"results": 16}))
@@ -151,10 +150,8 @@ def test_a_run_of_another_version_is_refused_only_if_its_metrics_differ(tmp_path
     assert "node_id" not in old.visits.columns
     assert_frame_equal(old.stories, new.stories)
     changed = replace(old, metrics=old.metrics.with_columns(pl.col("value") * 1.001))
-    with pytest.raises(InputError, match="RESULTS 16") as error:
-        _ = changed.stories
-    command = error.value.problems[0].hint.removeprefix("run it again with ").rpartition(",")[0]
-    assert simulate(shlex.split(command)[-1], out=tmp_path / "new").stories.height
+    with pytest.warns(journeysim.InputWarning, match="new simulation"):
+        assert_frame_equal(changed.stories, new.stories)
 
 
 @pytest.mark.slow

@@ -1,16 +1,19 @@
-"""Drawings and reports of a run of another version use its saved steps, or warn that figures may differ."""
+"""Drawings and reports of a run of another version use its saved steps, or only a new simulation."""
 
 from __future__ import annotations
 
 import json
 import shutil
+from dataclasses import replace
 
+import polars as pl
 import pytest
+from matplotlib.text import Text
 from tests.conftest import ROOT
 from tests.support.pages.slides import check_counts, check_layout
 
 import journeysim
-from journeysim.report import report_html
+from journeysim.report import draw_journey, report_html
 from journeysim.report.drawing import build_slide, sample
 from journeysim.report.drawing.content import build_drawing_content
 
@@ -39,13 +42,32 @@ def save_run(folder, *, steps, versions_ago):
 
 
 def list_notes(run):
-    blueprint = build_drawing_content(run.scenario.baseline_option.journey, run)
+    blueprint = build_drawing_content(run.scenario.baseline_option.journey, sample.choose_drawn_run(run))
     return [" ".join(blueprint.notes), " ".join(build_slide(run).notes)]
 
 
 def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
     run = save_run(tmp_path, steps=False, versions_ago=1)
     assert [text.count(WARNING) for text in (*list_notes(run), report_html(run))] == [1, 1, 1]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["card-pickup-60ef5574", "a-quarter-of-cards-d193e8c6"])
+def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path):
+    folder = shutil.copytree(ROOT / "tests/kept/3/runs" / name, tmp_path / "run")
+    header = json.loads((folder / "run.json").read_bytes())
+    (folder / "run.json").write_text(json.dumps(header | {"results": 21}), encoding="utf-8")
+    old = journeysim.open_run(folder)
+    halved = replace(old, metrics=old.metrics.with_columns(pl.col("value") / 2))
+
+    def show(run):
+        diagram = [text.get_text() for text in draw_journey(run).findobj(Text)]
+        slide = build_slide(run, compare="Second clerk")
+        check_counts(slide)
+        return diagram, slide.all_text, journeysim.animate(run).html
+
+    assert (shown := show(halved)) == show(old)
+    assert WARNING in shown[-1]
 
 
 def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):

@@ -39,6 +39,7 @@ def animate(
     from journeysim.errors import InputError
     from journeysim.files import check_writable_file
     from journeysim.pages.server import PageServer
+    from journeysim.report.drawing.sample import describe_replay
     from journeysim.running import Execution
 
     if file is not None:
@@ -52,7 +53,7 @@ def animate(
         if run is None:
             with progress_bar(scenario.name) as bar:
                 run = run_scenario(scenario, Execution(jobs=jobs, watchers=bar))
-        print_notes(run.notes)
+        print_notes([*run.notes, *describe_replay(run)])
         animation = animate_run(run, option, need=need, language=language)
         print_stdout(animation.headline)
         if file is None:

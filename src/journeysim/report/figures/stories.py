@@ -15,6 +15,7 @@ from matplotlib.gridspec import SubplotSpec
 from matplotlib.lines import Line2D
 
 from journeysim.answer import Run
+from journeysim.answer.renewal import renew_run
 from journeysim.errors import suggest_name
 from journeysim.language import Language, _, use_language
 from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
@@ -122,7 +123,7 @@ def story_spread(
             _draw_town(axes, exposures, month, points, market)
         _draw_reach(grid[len(shown)], exposures, market)
         if has_effect:
-            _draw_effect(grid[-1], run, chosen.name)
+            _draw_effect(grid[-1], renew_run(run), chosen.name)
         for axes in grid:
             axes.tick_params(labelsize=9)
         _add_legend(figure, exposures["sign"][0])

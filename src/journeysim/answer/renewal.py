@@ -1,0 +1,34 @@
+"""A new simulation that stands in for a run of an earlier version, so that no picture mixes the two."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from journeysim.answer.finished_run import run_scenario
+from journeysim.answer.replay import is_of_earlier_version, require_custom_rules
+from journeysim.answer.run_result import Run
+from journeysim.language import gettext_noop
+from journeysim.running import DEFAULT_EXECUTION
+
+NEW_PICTURE_WARNING = gettext_noop(
+    "An earlier version saved this run. The journey shown comes wholly from a new simulation, so the figures "
+    "may differ from the saved results."
+)
+_MAX_REPLICATIONS = 32
+"""Enough for a picture, even of a run that took a cluster hours."""
+
+
+def renew_run(run: Run) -> Run:
+    """Return a run that a replay reproduces: the given one or, if an earlier version saved it, a new one.
+
+    The new run is cached on the old one, is not saved, and has `NEW_PICTURE_WARNING` as its note.
+    """
+    if not is_of_earlier_version(run):
+        return run
+    if "_renewed" not in vars(run):
+        require_custom_rules(run, run._rules)
+        scenario = run.scenario.overridden(min(run.scenario.replications, _MAX_REPLICATIONS))
+        new = run_scenario(scenario, DEFAULT_EXECUTION, rules=run._rules)
+        vars(run)["_renewed"] = replace(new, notes=(NEW_PICTURE_WARNING,))
+    renewed: Run = vars(run)["_renewed"]
+    return renewed
