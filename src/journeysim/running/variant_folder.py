@@ -22,15 +22,21 @@ from typing import Any
 import polars as pl
 from pydantic import TypeAdapter
 
+from journeysim.branch import ENGINES
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
-from journeysim.files import check_writable_folder, make_folder, write_atomically, write_json
+from journeysim.files import make_folder, write_atomically, write_json
 from journeysim.journey import to_former_data
 from journeysim.language import lazy_format
 from journeysim.running.identity import add_holidays, identify_run
-from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
+from journeysim.running.store import (
+    RESUME_ADVICE,
+    VARIANT_INDEX_FILE,
+    DamagedRunError,
+    RunFolder,
+    hold_free_folder,
+)
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
 
-_INDEX_FILE = "variants.json"
 _FORMAT = 1
 """The version of the folder format, incremented when the layout changes."""
 
@@ -58,7 +64,7 @@ class VariantIndex:
 
 def has_variants(folder: Path) -> bool:
     """Return whether a folder holds a run that compares several sets of assumptions (variants)."""
-    return (folder / _INDEX_FILE).is_file()
+    return (folder / VARIANT_INDEX_FILE).is_file()
 
 
 def read_variant_index(folder: Path) -> VariantIndex | None:
@@ -69,7 +75,7 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
     InputError
         The index is damaged, or a newer version wrote it.
     """
-    path = folder / _INDEX_FILE
+    path = folder / VARIANT_INDEX_FILE
     if not has_variants(folder):
         return None
     try:
@@ -117,7 +123,7 @@ class VariantFolder:
         """Save the results for all sets of assumptions, unless a longer run is already saved."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
-            write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))
+            write_json(self.path / VARIANT_INDEX_FILE, asdict(replace(self.index, replications=replications)))
             for name, table in tables.items():
                 RunFolder(self.path).write_table(name, table)
             RunFolder(self.path).write_result(document)
@@ -125,7 +131,13 @@ class VariantFolder:
 
 @contextlib.contextmanager
 def open_variant_folder(
-    out: Path, scenario: Scenario, extra_files: Mapping[str, bytes], *, resume: bool
+    out: Path,
+    scenario: Scenario,
+    extra_files: Mapping[str, bytes],
+    *,
+    resume: bool,
+    engine: str = ENGINES[0],
+    steps: bool = False,
 ) -> Iterator[VariantFolder]:
     """Open and lock the results folder of a scenario with several model variants.
 
@@ -136,6 +148,7 @@ def open_variant_folder(
     out : folder in which the run gets its own folder, or the run's folder itself.
     extra_files : further files that identify the run of every variant, such as custom rules.
     resume : whether a damaged index may be written again.
+    engine, steps : what the variants of a saved run must have for it to be opened.
 
     Raises
     ------
@@ -144,9 +157,13 @@ def open_variant_folder(
     """
     resolved, files = scenario.resolve_with_variants()
     identity = add_holidays(compute_run_id(resolved, {**files, **extra_files}), scenario)
-    saved = RunFolder(out if has_variants(out) else out / format_folder_name(scenario.name, identity))
-    check_writable_folder(saved.path)
-    with saved.held():
+
+    def suits(folder: RunFolder) -> bool:
+        variants = (RunFolder(header.parent) for header in folder.path.glob("*/run.json"))
+        return all(each.has_settings(engine, steps=steps) for each in variants)
+
+    usual = out if has_variants(out) else out / format_folder_name(scenario.name, identity)
+    with hold_free_folder(usual, None if usual == out else suits, resume=resume) as saved:
         with contextlib.suppress(OSError):
             saved.chunks.rmdir()  # only the variants have chunks
         before = None
@@ -163,7 +180,7 @@ def open_variant_folder(
                 make_folder((saved.path / name).parent)
                 write_atomically(saved.path / name, content)
             saved.write_scenario(resolved)
-            write_json(saved.path / _INDEX_FILE, asdict(index))
+            write_json(saved.path / VARIANT_INDEX_FILE, asdict(index))
         try:
             yield VariantFolder(saved.path, index, is_outdated=scenario.replications >= saved_replications)
         except StoppedEarly as error:

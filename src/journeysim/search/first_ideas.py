@@ -43,7 +43,9 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
     if scenario is None:
         return run
     out = None if run.folder is None else run.folder / _IDEAS_FOLDER
-    tried = run_scenario(scenario, replace(execution, out=out, resume=True, replications=None, seed=None))
+    tried = run_scenario(
+        scenario, replace(execution, out=out, resume=True, replications=None, seed=None), engine=run.engine
+    )
     return replace(tried, folder=run.folder)
 
 

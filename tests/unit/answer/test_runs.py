@@ -158,7 +158,8 @@ def test_unfinished_run_resumes_only_on_request(folder):
     with pytest.raises(ArithmeticError):
         run(small, jobs=1, out=folder / "runs", progress=stop)
     with pytest.raises(InputError, match=r"contains an unfinished run of this scenario, hint: add --resume"):
-        run(small, jobs=1, out=folder / "runs")
+        run(small, jobs=1, out=next((folder / "runs").iterdir()))
+    assert "--resume continues it" in run(small, jobs=1, out=folder / "runs").notes[0]
 
 
 def test_folder_of_another_run_is_rejected_with_the_difference(folder):
@@ -173,9 +174,9 @@ def test_folder_of_another_run_is_rejected_with_the_difference(folder):
 
 def test_steps_cannot_be_added_to_an_existing_run(folder):
     small = build_scenario(folder, "Today")
-    run(small, jobs=1, out=folder / "runs", steps=False)
+    saved = run(small, jobs=1, out=folder / "runs", steps=False)
     with pytest.raises(InputError, match=r"started without --save-steps"):
-        run(small, jobs=1, out=folder / "runs", steps=True)
+        run(small, jobs=1, out=saved.folder, steps=True)
 
 
 def test_run_with_another_results_version_is_rejected(folder):
