@@ -92,6 +92,11 @@ turning away:
     waiting_areas: {hall: {queues: [line], capacity: 2, seats: 1}}
 step costs and rework:
   journey: {touchpoints: {counter: {cost: 5, wrap_up: 1 min, failure_rate: 0.2, if_failed: counter}}}
+conversation:
+  journey:
+    touchpoints:
+      counter: {next: [{to: sign, probability: 0.5}]}
+      sign: {stage: Serve, queue: line, service_time: 2 min, same_server: true, next: [{to: leave}]}
 new step:
   options:
     Change: {set: {touchpoints.desk: {queue: line, service_time: 2 min, next: door}, needs.loan.start: desk}}

@@ -451,7 +451,7 @@ def _add_daily_variation(draw: st.DrawFn, data: Data) -> None:
 
 
 def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
-    """Add breakdowns, sickness, wrap-up work and held servers."""
+    """Add breakdowns, sickness, wrap-up work, held servers and conversations."""
     for group in data["staff"].values():
         if group.get("kind") == "machine" and _chance(draw):
             mean = draw(minutes(10, 200))
@@ -466,6 +466,8 @@ def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: lis
             point["lane"] = "back"
         if _chance(draw, 3):
             point["wrap_up"] = draw(distributions(segments, needs, 0.1, 4))
+        if _chance(draw, 3):
+            point["same_server"] = True
         for rule in point.get("next", []):
             onward = rule["to"] if isinstance(rule["to"], dict) else {rule["to"]: 1}
             if "leave" not in onward and _chance(draw):

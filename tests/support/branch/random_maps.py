@@ -135,6 +135,8 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
         point: dict[str, Any] = {"stage": "Any", "service_time": duration()}
         if choose(True, True, True, False):
             point["queue"] = choose(*queues)
+            if choose(False, False, True):
+                point["same_server"] = True
         for key in ("if_balked", "if_abandoned", "if_rejected"):
             point[key] = choose("leave", *later)
         if choose(True, False):
