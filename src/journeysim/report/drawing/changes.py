@@ -130,6 +130,8 @@ def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Itera
             _("drop out {change}"), [format_share(each.planned[name].loss_share) for each in (now, before)]
         ),
     ]
+    if points[0].same_server != points[1].same_server:
+        texts.append(_("continues the conversation") if points[0].same_server else _("customers queue again"))
     if points[0].next != points[1].next:
         texts += _iter_route_changes(name, now, before)
     yield from texts or [_("touchpoint: other settings")]

@@ -10,6 +10,7 @@ import numpy as np
 
 from journeysim.language import _
 from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
+from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversations
 from journeysim.report.drawing.formats import (
     RESEARCH_TITLES,
     format_display_name,
@@ -269,6 +270,17 @@ def build_changes_lane(row: CardRow) -> Lane:
     note = _("changes to the map, and clear effects: {better} better, {worse} worse")
     note = note.format(better=BETTER.mark, worse=WORSE.mark)
     return _build_text_lane(row, _("What changes"), note, PanelKind.CHANGE, list_texts, _OVERHANG)
+
+
+def build_conversation_lane(row: CardRow) -> Lane:
+    """Build the strip of the journey diagram that shows which steps form one conversation."""
+    numbers = [card.conversation for card in row.cards]
+    return Lane(
+        _("Conversations"),
+        _("the same employee or machine carries on"),
+        BAR_HEIGHT * any(numbers),
+        lambda y: lay_out_conversations(zip(numbers, row.boxes, strict=True), y),
+    )
 
 
 def build_queue_lane(row: CardRow) -> Lane:

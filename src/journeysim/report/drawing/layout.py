@@ -25,6 +25,7 @@ from journeysim.report.drawing.lanes import (
     SMALL_FONT,
     Lane,
     build_changes_lane,
+    build_conversation_lane,
     build_queue_lane,
     build_research_lanes,
     build_row_links_lane,
@@ -120,6 +121,7 @@ def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
     yield build_row_links_lane(row)
     yield from build_research_lanes(content, row)
     yield build_changes_lane(row)
+    yield build_conversation_lane(row)
     yield build_queue_lane(row)
     yield build_staff_lane(row)
     yield build_emotion_lane(content, row)
