@@ -6,6 +6,7 @@ import pytest
 from tests.support.commands import journeysim
 
 from journeysim import load_journey, run
+from journeysim.journey import find_steps_without_wait, note_split_conversations
 from journeysim.report import export
 from journeysim.scenario import load_scenario
 
@@ -272,3 +273,38 @@ touchpoints:
     assert describe(journey.touchpoints) == describe(finished.scenario.baseline_option.journey.touchpoints)
     score = finished.options[0].by("touchpoint")["title"]["score_mean"].mean
     assert journey.touchpoints["title"].feeling == pytest.approx(3 + 2 * score, abs=0.006)
+
+
+@pytest.mark.parametrize(
+    ("middle", "last", "continued"),
+    [
+        ("Explain,Teller,2,,", "", ["Explain", "Sign"]),
+        ("Read,Customer,3,,\nFill in,Customer,3,,", "", ["Read", "Fill in", "Sign"]),
+        ("Read,Customer,10,,\nFill in,Customer,10,,", "", []),
+        ("Wait in line,Customer,3,,", "", []),
+        ("Fill in,Customer,3,,", "5 min", []),
+        ("Explain,Teller,2,,", "5 min", ["Explain"]),
+        ("Explain,Teller,2,,", "2 days", ["Explain"]),
+        ("Explain,Teller,2,phone,", "", []),
+        ("Explain,Adviser,2,,", "", []),
+    ],
+)
+def test_steps_of_one_employee_are_guessed_to_be_a_conversation(tmp_path, middle, last, continued):
+    table = (
+        f"Step,Who,Minutes,Channel,Waiting time\nAsk,Teller,2,desk,\n{middle}\nSign,Teller,2,desk,{last}\n"
+    )
+    (tmp_path / "steps.csv").write_text(table, encoding="utf-8")
+    assert ("one conversation" in call(tmp_path, "new", "j", "--from", "steps.csv").stdout) == bool(continued)
+    journey = load_journey(file := tmp_path / "j/branch.yaml")
+    assert find_steps_without_wait(journey) == {*continued}
+    assert file.read_text("utf-8").count("same_server: true  # guess") == len(continued)
+    assert not [*journey.warnings, *note_split_conversations(journey)]
+
+
+@pytest.mark.slow
+def test_check_and_run_suggest_a_conversation_outside_the_answer(tmp_path):
+    (tmp_path / "map.yaml").write_text(SHORT + "  sign: {served_by: clerks, service_time: 1 min}\n", "utf-8")
+    checked, ran = call(tmp_path, "check", "map.yaml"), call(tmp_path, "run", "map.yaml", "--jobs", "1")
+    assert "same_server: true" in checked.stdout + checked.stderr
+    assert "same_server: true" in ran.stderr
+    assert "same_server" not in ran.stdout

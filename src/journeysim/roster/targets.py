@@ -7,7 +7,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
-from journeysim.journey import Journey, find_skippable_touchpoints, join_path, parse_duration_option
+from journeysim.journey import (
+    Journey,
+    find_skippable_touchpoints,
+    find_steps_without_wait,
+    join_path,
+    parse_duration_option,
+)
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.statistics import Estimate
 
@@ -171,7 +177,9 @@ def resolve_targets(
     by_name = {"": Target(DEFAULT_SERVICE_LEVEL, default_limit_min)} | {
         target.touchpoint: target for target in targets
     }
-    raise_if_problems(_report_invalid_targets(journey, by_name.keys() - {"", *known}, known))
+    without_wait = find_steps_without_wait(journey)
+    queued = [name for name in known if name not in without_wait]
+    raise_if_problems(_report_invalid_targets(journey, by_name.keys() - {"", *queued}, queued))
     return tuple(replace(by_name.get(name, by_name[""]), touchpoint=name) for name in known)
 
 

@@ -169,7 +169,8 @@ def _find_busiest_group(run: Run, journey: Journey) -> str | None:
         metrics = places.get(place, {})
         if SERVICE_LEVEL in metrics and metrics[SERVICE_LEVEL].n:
             for group, share in groups.items():
-                waited = metrics["visits_per_day"].mean * (1 - metrics[SERVICE_LEVEL].mean)
+                level = metrics.get("wait_all_within_target_fraction", metrics[SERVICE_LEVEL])
+                waited = metrics["visits_per_day"].mean * (1 - level.mean)
                 late[group] = late.get(group, 0.0) + share * waited
     return max(late, key=late.__getitem__, default=None)
 

@@ -5,9 +5,9 @@ const MIN_SHOWN_WAIT_MIN = 2.5; // shorter waits are not shown
 
 // Return the pictures of a visit, each as a function that draws into a box.
 function buildStoryboard(visit) {
-  const story = visit.steps.flatMap(({ touchpoint, group, joined, started, indifferent }) => {
+  const story = visit.steps.flatMap(({ touchpoint, queue, group, joined, started, indifferent }) => {
     const wait = Math.round(started - joined);
-    const isVisible = group >= 0 && !map.back[touchpoint];
+    const isVisible = group >= 0 && queue >= 0 && !map.back[touchpoint]; // one picture for a whole conversation
     return [
       wait >= MIN_SHOWN_WAIT_MIN && ((ctx, box) => drawWait(ctx, box, wait)),
       isVisible && ((ctx, box) => cause.drawStaff(ctx, box, group, cause.getEncounterState(group, indifferent))),

@@ -38,7 +38,7 @@ class Scene {
     Object.assign(this, { font, radius, wall, inside, line, door: width - 4.5 * radius });
     // Show the groups that differ, the group with the longest waits, and the groups that serve the followed customer.
     const lastSteps = followed?.visits.map((visit, i) => cause.days[i].visits[visit].steps.at(-1)) ?? [];
-    const followedGroups = lastSteps.map(({ queue }) => findServingGroup(map, queue));
+    const followedGroups = lastSteps.map(({ queue, group }) => (queue < 0 ? group : findServingGroup(map, queue)));
     const groups = [...new Set([...cause.groups, cause.busiest, ...followedGroups])].filter((group) => group >= 0);
     const box = { x: 0.3 * font, y: 0, w: width - 0.6 * font, h: line - 2.8 * radius };
     this.columns = cause.layOutColumns(
