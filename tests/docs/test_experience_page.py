@@ -18,19 +18,14 @@ def text(root: Path) -> str:
 
 
 def test_worked_example_matches_the_computed_score() -> None:
-    """Equal lower and upper bounds fix the encounter qualities at 0.8 and 0.3."""
-    quality = {"attentive": {"low": 0.8, "high": 0.8}, "indifferent": {"low": 0.3, "high": 0.3}}
-    sure = rules(**PLAIN, **{f"encounters__{kind}": bounds for kind, bounds in quality.items()})
-    visit = [[Step("door", 0.5), Step("counter", 8.0)]]
-    changes = {
-        "staff.greeters.attentive_share": 1,
-        "staff.tellers.attentive_share": 0,
-        "touchpoints.counter.moment_of_truth": True,
-    }
-    scores = build_visits(visit, sure, changes).scores(10.0)
-    assert scores.score[0] == pytest.approx(-0.288, abs=0.001)
+    """Equal lower and upper bounds fix the quality of the encounter at 0.8."""
+    sure = rules(**PLAIN, encounters__attentive={"low": 0.8, "high": 0.8})
+    visit = [[Step("machine"), Step("counter", 8.0), Step("check", 1.0, 3.0)]]
+    scores = build_visits(visit, sure, {"staff.tellers.attentive_share": 1}).scores(10.0)
+    assert scores.score[0] == pytest.approx(-0.146, abs=0.001)
+    assert scores.harm[:, 0] == pytest.approx([0.593, 0, 0], abs=0.001)
     moments = np.column_stack([scores.wait_moment, scores.encounter_moment]).ravel()
-    assert moments == pytest.approx([np.nan, 0.357, 0.260, -0.350], abs=0.001, nan_ok=True)
+    assert moments == pytest.approx([np.nan, 0.25, 0.26, 0.4, 0.51, np.nan], abs=0.001, nan_ok=True)
 
 
 def test_parameters_on_the_page_match_the_preset(text: str) -> None:

@@ -31,7 +31,7 @@ class Record:
     """The cases of one option."""
 
     # `CASE`, is_whole (began after the warm-up), start, end, cause, kind (finished, gave_up or lost),
-    # last_score and minutes. The last five are null while the case is open.
+    # case_score and minutes. The last five are null while the case is open.
     cases: pl.DataFrame
     # `CASE`, column, parallel, start, end, rating and minutes (null unless it counts for the column's mean)
     stays: pl.DataFrame
@@ -119,7 +119,7 @@ def _choose_period(records: Sequence[Record], averages: Mapping[str, Average]) -
 def _accumulate(record: Record, figures: Sequence[str], first: date, shape: tuple[int, int]) -> FloatArray:
     """Return the running sum and count of each figure's observations, by replication and day."""
     observed = {name: pl.col("kind") == name for name in ("finished", "gave_up")}
-    observed["bad"] = pl.col("last_score") < SATISFIED_THRESHOLD
+    observed["bad"] = pl.col("case_score") < SATISFIED_THRESHOLD
     observed["duration"] = pl.when(kind="finished").then("minutes")
     day = (pl.col("end").dt.date() - first).dt.total_days()
     totals = np.zeros((2, len(figures), shape[0], shape[1] + 1))

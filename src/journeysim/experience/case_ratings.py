@@ -13,25 +13,30 @@ from journeysim.experience.cases import CaseMemory, ScoredCases
 from journeysim.experience.outcomes import FeltEndings
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import ExperiencePlan
-from journeysim.experience.visits import VisitScores
+from journeysim.experience.visits import PROMOTER_THRESHOLD, VisitScores
 from journeysim.statistics import divide_or_nan
 from journeysim.units import BoolArray
 
-CaseRatings = Counter[tuple[str, int, bool]]
-"""Numbers of cases by scope, by the segment's index or `hash_name` of the need, and by whether satisfied."""
+CaseRatings = Counter[tuple[str, int, str]]
+"""Numbers of cases by scope, by the segment's index or `hash_name` of the need, and by class of rating."""
 
 _MAX_NEW_ROWS = 100_000
 """The impressions that are collected before finished cases are counted and forgotten."""
 
 
 def count_ratings(scored: ScoredCases, rules: ExperienceRules, among: BoolArray | bool = True) -> CaseRatings:
-    """Count the cases that have ended. A postscript to a case that has been counted is no case of its own."""
-    counts, ratings = scored.has_ended & (scored.cases.contact == 1) & among, CaseRatings()
-    is_satisfied = scored.score[counts] >= rules.visits.satisfied_score
+    """Count the finished cases among some."""
+    is_counted, ratings = scored.is_final & among, CaseRatings()
+    is_good = is_counted & (scored.score >= rules.visits.satisfied_score)
+    classes = {
+        "all": is_counted,
+        "good": is_good,
+        "very good": is_good & (scored.score >= PROMOTER_THRESHOLD),
+    }
     for scope, column in (("segment", scored.cases.segment), ("need", scored.cases.need)):
-        cells, sizes = np.unique(2 * column[counts] + is_satisfied, return_counts=True)
-        for cell, size in zip(cells.tolist(), sizes.tolist(), strict=True):
-            ratings[scope, cell // 2, bool(cell % 2)] = size
+        for key in np.unique(column).tolist():
+            for name, is_in_class in classes.items():
+                ratings[scope, key, name] = int(np.count_nonzero(is_in_class & (column == key)))
     return ratings
 
 
@@ -40,15 +45,17 @@ def iter_case_metrics(
 ) -> Iterator[Metric]:
     """Yield the share of satisfied cases overall, by segment and by need."""
 
-    def compute_share(scope: str, *keys: int) -> tuple[str, float]:
-        good, bad = (sum(ratings[scope, key, flag] for key in keys) for flag in (True, False))
-        return "good_cases_fraction", divide_or_nan(good, good + bad)
+    def compute_share(scope: str, keys: Sequence[int], kind: str = "good") -> float:
+        chosen, total = (sum(ratings[scope, key, name] for key in keys) for name in (kind, "all"))
+        return divide_or_nan(chosen, total)
 
-    yield Metric("all", "", *compute_share("segment", *range(len(segments))))
+    everybody = range(len(segments))
+    yield Metric("all", "", "good_cases_fraction", compute_share("segment", everybody))
+    yield Metric("all", "", "very_good_cases_fraction", compute_share("segment", everybody, "very good"))
     for number, segment in enumerate(segments):
-        yield Metric("segment", segment, *compute_share("segment", number))
+        yield Metric("segment", segment, "good_cases_fraction", compute_share("segment", [number]))
     for need in needs:
-        yield Metric("need", need, *compute_share("need", hash_name(need)))
+        yield Metric("need", need, "good_cases_fraction", compute_share("need", [hash_name(need)]))
 
 
 @dataclass
@@ -57,10 +64,12 @@ class CaseCounter:
 
     days: Sequence[OpenDay]  # in order, including the warm-up
     rules: ExperienceRules
+    keeps_scores: bool = False
+    scores: dict[int, float] = field(default_factory=dict)  # of the finished cases by id, if they are kept
     _by_part: dict[int, CaseRatings] = field(default_factory=dict)
     _memory: CaseMemory = field(default_factory=CaseMemory)
     _seen: list[int] = field(default_factory=list)  # the numbers of the days added
-    _row_limit: int = _MAX_NEW_ROWS
+    _open_rows: int = 0  # of the memory after the latest count
 
     def add(
         self, batch: SimulatedDays, scores: VisitScores, felt: FeltEndings | None, experience: ExperiencePlan
@@ -69,7 +78,8 @@ class CaseCounter:
         self._memory = self._memory.add(batch, scores, felt, experience)
         self._seen += [day.number for day in batch.days]
         last_day = self.days[len(self._seen) - 1].number
-        if self._memory.count_rows() > self._row_limit and max(self._seen) == last_day:  # no day is missing
+        is_full = self._memory.count_rows() > self._open_rows + _MAX_NEW_ROWS
+        if is_full and max(self._seen) == last_day:  # no day is missing
             self._count_until(last_day)
 
     def finish(self) -> dict[int, CaseRatings]:
@@ -80,7 +90,9 @@ class CaseCounter:
 
     def _count_until(self, last_day: int) -> None:
         scored, self._memory = self._memory.recall(last_day, self.rules)
-        self._row_limit = self._memory.count_rows() + _MAX_NEW_ROWS
+        self._open_rows = self._memory.count_rows()
+        if self.keeps_scores:
+            self.scores.update(scored.list_final_scores())
         numbers, parts = np.array([(day.number, day.part) for day in self.days]).T
         position = numbers.searchsorted(np.fmin(scored.cases.end_day, last_day))
         for part in set(parts[numbers >= 0].tolist()):

@@ -97,12 +97,14 @@ def _find_worse_segments(card: Scorecard, option: OptionResult) -> list[Finding]
         Finding.of(kind, segment=Key(name), before=before, after=after)
         for name, before, after in _find_longer_waits(card, option, "segment")
     ]
+    metric = card.satisfaction_metric
+    fall: Final = "less_satisfied" if metric == SATISFIED_VISITS else "less_satisfied_cases"
     for name, metrics in segments.items():
-        change = card.get_comparison(option, SATISFIED_VISITS, "segment", name)
+        change = card.get_comparison(option, metric, "segment", name)
         if change.real and change.difference.difference <= -SATISFACTION_THRESHOLD:
-            before = Share(metrics[SATISFIED_VISITS].mean)
+            before = Share(metrics[metric].mean)
             after = Share(before + change.difference.difference)
-            less_satisfied.append(Finding.of("less_satisfied", segment=Key(name), before=before, after=after))
+            less_satisfied.append(Finding.of(fall, segment=Key(name), before=before, after=after))
     return [*waits[:_MAX_LISTED], *less_satisfied[:_MAX_LISTED]]
 
 

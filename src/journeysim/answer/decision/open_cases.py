@@ -11,7 +11,6 @@ from journeysim.answer.estimates.backlogs import find_teams
 from journeysim.answer.estimates.comparison import (
     CLOSED_IN_TIME,
     SATISFIED_CUSTOMERS,
-    SATISFIED_VISITS,
     SUCCESS_RATE,
 )
 from journeysim.answer.estimates.results import OptionResult
@@ -125,7 +124,7 @@ def _find_unfelt_promise(card: Scorecard, option: OptionResult) -> str | None:
     ]
     is_felt = any(
         card.get_effect(option, metric).is_significant
-        for metric in (SATISFIED_VISITS, SATISFIED_CUSTOMERS, SUCCESS_RATE)
+        for metric in (card.satisfaction_metric, SATISFIED_CUSTOMERS, SUCCESS_RATE)
     ) or any(needs[need].score_if_late for need in changed for needs in maps if need in needs)
     return None if is_felt else next(iter(changed), None)
 
@@ -141,7 +140,7 @@ def _list_unfelt_outcomes(card: Scorecard, option: OptionResult) -> list[str]:
     if not changes or not min(changes.values()) < 0 < max(changes.values()):
         return []
     maps = [definition.journey.outcomes for definition in card.get_definition_pair(option)]
-    is_felt = card.get_effect(option, SATISFIED_VISITS).is_significant or any(
+    is_felt = card.get_effect(option, card.satisfaction_metric).is_significant or any(
         name not in each or each[name].score for name in changes for each in maps
     )
     return [] if is_felt else [*changes]

@@ -22,7 +22,6 @@ from journeysim.answer.estimates.comparison import (
     NPV,
     OUTCOME_VALUE,
     SATISFIED_CUSTOMERS,
-    SATISFIED_VISITS,
     SERVED,
     SERVICE_LEVEL,
     SUCCESS_RATE,
@@ -245,7 +244,7 @@ def _build_service_columns(card: Scorecard) -> Iterator[HeadlineColumn]:
     yield from _build_callback_columns(card)
     if not card.has_multi_contact_cases and not card.has_outcomes:
         yield _build_metric_column(card, P90_WAIT)
-    yield _build_metric_column(card, SATISFIED_VISITS)
+    yield _build_metric_column(card, card.satisfaction_metric)
 
 
 def _build_callback_columns(card: Scorecard) -> Iterator[HeadlineColumn]:

@@ -9,7 +9,7 @@ from math import ceil
 import polars as pl
 from matplotlib.figure import Figure
 
-from journeysim.answer import Run
+from journeysim.answer import Run, choose_satisfaction_metric
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.curves import reputation_by_month, retention_curve
@@ -28,14 +28,7 @@ from journeysim.report.sheet import (
 )
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
-_CHAIN = (
-    "wait_mean_min",
-    "good_visits_fraction",
-    "satisfied_fraction",
-    "told_bad",
-    "retained_fraction",
-    "customers_end",
-)
+_CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")
 
 
 def plot_run(run: Run, kind: str, ax: AxesLike | None, language: Language | None) -> Figure:
@@ -53,7 +46,8 @@ def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | Non
     """Plot the chain from waits to retention, or the waits if the run has no market. See `Run.plot`."""
     overall = run.summary.filter(scope="all", month=0).drop_nulls("mean")
     has_market = run.scenario.baseline_option.market is not None
-    metrics = [metric for metric in (_CHAIN if has_market else _WAITS) if metric in overall["metric"]]
+    chain = "wait_mean_min", choose_satisfaction_metric(run.options), *_CONSEQUENCES
+    metrics = [metric for metric in (chain if has_market else _WAITS) if metric in overall["metric"]]
     if not metrics:
         raise ValueError("run: nobody joined a queue, so there are no waits to plot; see run.summary")
     title = gettext_noop("From waits to retention") if has_market else gettext_noop("Waits")

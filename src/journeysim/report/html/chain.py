@@ -12,7 +12,7 @@ from journeysim.answer import (
     CUSTOMERS,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
-    SATISFIED_VISITS,
+    SATISFIED_CASES,
     SERVICE_LEVEL,
     EffectSize,
     OptionResult,
@@ -278,11 +278,11 @@ def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, met
 
 
 def _build_feelings(context: ChainContext) -> ChainPart | None:
-    """Build the report section on how satisfied customers are with their visits."""
-    card = context.card
-    if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
+    """Build the report section on how satisfied customers are with their visits or whole cases."""
+    card, metric = context.card, context.card.satisfaction_metric
+    if math.isnan(get_mean(context.baseline, metric)):
         return None
-    selection, bars = context.select_by_metric(SATISFIED_VISITS), []
+    selection, bars = context.select_by_metric(metric), []
     # In a market, the first page's "satisfied" is the customers' lasting attitude, so visits are good or bad.
     share, finding, *labels = (
         (
@@ -299,29 +299,34 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
             *(_("dissatisfied"), _("fairly satisfied"), _("very satisfied")),
         )
     )
+    title, heading = _("How visits felt"), _("Visits by how the customer felt afterwards")
+    if metric == SATISFIED_CASES:
+        title, heading = _("How cases felt"), _("Cases by how the customer felt about the whole")
+        finding = _("{share} of cases leave the customer dissatisfied")
     for option in (context.baseline, *selection.options):
-        effect = card.get_effect(option, SATISFIED_VISITS)
+        effect = card.get_effect(option, metric)
         satisfied = effect.after
         very = compute_very_satisfied_share(satisfied, get_mean(option, "visit_promoter_score"))
+        very = get_mean(option, "very_good_cases_fraction") if metric == SATISFIED_CASES else very
         very = 0.0 if math.isnan(very) else very
         bars.append(
             Bar(
                 translate_name(option.name),
                 (("bad", 1 - satisfied), ("neutral", satisfied - very), ("good", very)),
                 share.format(share=format_level(effect, satisfied)),
-                _format_shortfall(card, option, SATISFIED_VISITS),
+                _format_shortfall(card, option, metric),
             )
         )
     chart = BarChart(
-        _("Visits by how the customer felt afterwards"),
+        heading,
         tuple(bars),
         (("bad", labels[0]), ("neutral", labels[1]), ("good", labels[2])),
     )
     sentence = compose_sentence(
         finding.format(share=bars[0].left_text),
-        _describe_shortfall_change(card, selection.named, SATISFIED_VISITS),
+        _describe_shortfall_change(card, selection.named, metric),
     )
-    return ChainPart("feelings", _("How visits felt"), sentence, bars=chart, note=selection.note)
+    return ChainPart("feelings", title, sentence, bars=chart, note=selection.note)
 
 
 def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:

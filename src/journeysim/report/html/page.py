@@ -22,6 +22,7 @@ from journeysim.answer import (
     build_funnels,
     build_observed_table,
     build_options_table,
+    choose_satisfaction_metric,
     describe_annualisation,
     describe_funnel,
     describe_main_effects,
@@ -64,7 +65,6 @@ from journeysim.scenario import DEFAULT_OPTION_NAME, to_yaml
 MIN_OPTIONS_FOR_OVERVIEW = 6
 """Minimum number of non-baseline options for the overview of how many raise or lower each metric."""
 
-_COUNTED_METRICS = ("wait_mean_min", "served_fraction", "good_visits_fraction", "staff_cost_per_day")
 _COUNTED_METRICS_IN_MARKET = ("wait_mean_min", "customers_end", "net_value_per_year")
 _MAX_SCENARIO_BYTES = 300_000
 """Scenarios larger than this are not embedded in the report."""
@@ -194,7 +194,13 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
     """
     others = [option for option in run.options if option is not run.baseline]
     sentences = []
-    for metric in _COUNTED_METRICS_IN_MARKET if in_market else _COUNTED_METRICS:
+    in_branch = (
+        "wait_mean_min",
+        "served_fraction",
+        choose_satisfaction_metric(run.options),
+        "staff_cost_per_day",
+    )
+    for metric in _COUNTED_METRICS_IN_MARKET if in_market else in_branch:
         comparisons = {
             option.name: comparison
             for option in others

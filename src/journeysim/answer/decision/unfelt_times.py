@@ -1,0 +1,82 @@
+"""Changes of time that customers do not feel: a delay without an acceptable wait, and a service's length."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import product
+from math import isclose
+from typing import NamedTuple
+
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.journey import Journey, find_all_targets, find_reachable_nodes, join_path
+
+
+class _Delay(NamedTuple):
+    """A wait between two contacts."""
+
+    origin: str
+    files: list[str]  # the steps that the bank can take meanwhile
+    times: list[object]  # all settings of the map that state its length
+    route: str  # the path of its rule
+    is_felt: bool
+
+
+def find_unfelt_times(card: Scorecard, options: Sequence[OptionResult]) -> Iterator[Finding]:
+    """Yield the options that change a delay that nobody feels, and those that change a service's length."""
+    routes = {option.name: route for option in options if (route := _find_unfelt_delay(card, option))}
+    if routes:
+        yield Finding.of(
+            "delay_not_felt", options=tuple(routes), routes=tuple(dict.fromkeys(routes.values()))
+        )
+    maps = {option.name: [each.journey for each in card.get_definition_pair(option)] for option in options}
+    if names := tuple(name for name, (before, after) in maps.items() if _changes_service_time(before, after)):
+        yield Finding.of("service_time_not_felt", options=names)
+
+
+def _find_unfelt_delay(card: Scorecard, option: OptionResult) -> str:
+    """Return the route of an unfelt delay that an option adds, removes or changes, even by a backlog."""
+    before, after = ([*_iter_delays(each.journey)] for each in card.get_definition_pair(option))
+    for delays, others in ((before, after), (after, before)):
+        unchanged = [(each.origin, each.times) for each in others]
+        for delay in (each for each in delays if not each.is_felt):
+            effects = (card.get_effect(option, "turnaround_days_mean", "work", name) for name in delay.files)
+            if (delay.origin, delay.times) not in unchanged or any(e.is_gain or e.is_loss for e in effects):
+                return delay.route
+    return ""
+
+
+def _iter_delays(journey: Journey) -> Iterator[_Delay]:
+    """Yield the waits that begin when a customer leaves."""
+    points = journey.touchpoints
+    all_files = {name for name, point in points.items() if point.without_customer}
+    for origin in (name for name in points if name not in all_files):
+        for rule in points[origin].next:
+            first = all_files.intersection(name for name, _ in rule.targets)
+            if rule.after is None and not first:
+                continue
+            files = sorted(
+                find_reachable_nodes(first, lambda name: find_all_targets(points[name]) & all_files)
+            )
+            work = [(points[name].service_time, [each.after for each in points[name].next]) for name in files]
+            route = join_path("touchpoints", origin, "next", *([rule.name] if rule.name else []))
+            times: list[object] = [rule.after, rule.in_working_days, *work]
+            yield _Delay(origin, files, times, route, rule.acceptable_wait is not None)
+
+
+def _changes_service_time(before: Journey, after: Journey) -> bool:
+    """Return whether a step with the customer takes another time on average, or its staff another pace."""
+    kinds = [
+        *product(before.segments.keys() & after.segments.keys(), before.needs.keys() & after.needs.keys())
+    ]
+    for name, new in after.touchpoints.items():
+        old = before.touchpoints.get(name)
+        if old is None or new.lane == "back":
+            continue
+        groups = before.staff.keys() & after.groups_serving(after.lines_of(new))
+        paces = [(before.staff[group].time_factor, after.staff[group].time_factor) for group in groups]
+        means = [(old.service_time.mean_min(*kind), new.service_time.mean_min(*kind)) for kind in kinds]
+        if not all(isclose(one, other) for one, other in paces + means):
+            return True
+    return False
