@@ -33,6 +33,7 @@ from journeysim.running.store import (
     VARIANT_INDEX_FILE,
     DamagedRunError,
     RunFolder,
+    describe_passed_run,
     hold_free_folder,
 )
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
@@ -116,6 +117,7 @@ class VariantFolder:
     path: Path
     index: VariantIndex
     is_outdated: bool  # False if it holds the result of more replications than were asked for this time
+    notes: tuple[str, ...] = ()  # remarks for the user
 
     def write_result(
         self, document: dict[str, Any], tables: Mapping[str, pl.DataFrame], replications: int
@@ -182,7 +184,12 @@ def open_variant_folder(
             saved.write_scenario(resolved)
             write_json(saved.path / VARIANT_INDEX_FILE, asdict(index))
         try:
-            yield VariantFolder(saved.path, index, is_outdated=scenario.replications >= saved_replications)
+            yield VariantFolder(
+                saved.path,
+                index,
+                is_outdated=scenario.replications >= saved_replications,
+                notes=describe_passed_run(usual, saved.path),
+            )
         except StoppedEarly as error:
             # The user must resume the whole run, not only the interrupted variant.
             raise StoppedEarly(error.args[0], saved.path) from None

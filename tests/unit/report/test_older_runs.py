@@ -13,7 +13,7 @@ from tests.conftest import ROOT
 from tests.support.pages.slides import check_counts, check_layout
 
 import journeysim
-from journeysim.report import draw_journey, report_html
+from journeysim.report import draw_journey, report_html, story_spread
 from journeysim.report.drawing import build_slide, sample
 from journeysim.report.drawing.content import build_drawing_content
 
@@ -68,6 +68,20 @@ def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path):
 
     assert (shown := show(halved)) == show(old)
     assert WARNING in shown[-1]
+
+
+@pytest.mark.slow
+def test_no_saved_figure_enters_the_spread_of_a_story(tmp_path):
+    video = {"market.events.Video": {"date": "2027-01-10", "story": "bad", "reach": 200}}
+    market = {"customers": 500, "months": 2, "warm_up_months": 1}
+    scenario = journeysim.what_if("four-tellers", {"Today": {}, "Video": video}, market=market)
+    new = journeysim.run(scenario, replications=1, out=tmp_path, steps=False, jobs=1)
+    expected = [list(line.get_ydata()) for line in story_spread(new).axes[-1].lines]
+    header = json.loads((new.folder / "run.json").read_bytes())
+    (new.folder / "run.json").write_text(json.dumps(header | {"results": 21}), encoding="utf-8")
+    old = replace(new, metrics=new.metrics.with_columns(pl.col("value") / 2))
+    assert [list(line.get_ydata()) for line in story_spread(old).axes[-1].lines] == expected
+    assert any(map(any, expected))
 
 
 def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
