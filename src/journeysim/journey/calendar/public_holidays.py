@@ -126,12 +126,11 @@ def is_weekend_schedule_missing(code: str, year: int) -> bool:
     This applies only to countries, such as China, where people work on some weekends to make up for holidays.
     """
     calendar = _load_holidays(code, "en")
-    worked = [
-        other
-        for other in range(year - 5, year + 1)
-        if date(other, 7, 1) in calendar or any(day.year == other for day in calendar.weekend_workdays)
-    ]
-    return bool(worked) and worked[-1] < year
+    recent_years = range(year - 5, year + 1)
+    for recent in recent_years:
+        calendar.get(date(recent, 1, 1))  # looking up a date loads its year
+    worked = {day.year for day in calendar.weekend_workdays if day.year in recent_years}
+    return bool(worked) and year not in worked
 
 
 @lru_cache(maxsize=8192)

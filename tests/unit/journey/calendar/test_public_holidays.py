@@ -102,6 +102,11 @@ def test_calendar_notes_missing_holiday_data(country, first, note):
     assert not [word for word in ("not", "only", "no data") if word in without_notes]
 
 
+@pytest.mark.parametrize("country", ["TR", "CO", "PK"])
+def test_a_holiday_on_1_july_is_not_a_working_weekend(country):
+    assert "working weekends" not in format_calendar(in_country(country), date(2027, 1, 4))
+
+
 def test_opening_on_holiday_gets_note():
     journey = parse_journey(
         to_text(branch(days={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
