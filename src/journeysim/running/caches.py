@@ -32,10 +32,13 @@ def get_limit_bytes() -> int:
 def locate_cache_folder() -> Path:
     """Return ``JOURNEYSIM_CACHE_DIR``, or else a folder among the user's other caches."""
     if chosen := os.environ.get("JOURNEYSIM_CACHE_DIR"):
-        return Path(chosen)
+        return Path(chosen).expanduser()
     variable = "LOCALAPPDATA" if sys.platform == "win32" else "XDG_CACHE_HOME"
     usual = "~/Library/Caches" if sys.platform == "darwin" else "~/.cache"
-    return Path(os.environ.get(variable) or usual).expanduser() / "journeysim" / "baselines"
+    folder = Path(os.environ.get(variable, "")).expanduser()
+    if not folder.is_absolute():  # the XDG specification says to ignore a relative path
+        folder = Path(usual).expanduser()
+    return folder / "journeysim" / "baselines"
 
 
 class FolderCache:
