@@ -82,7 +82,7 @@ class TargetAxes:
         for axes in self.axes:
             axes.tick_params(labelfontfamily=fonts)
             for text in axes.findobj(Text):
-                text.set(fontfamily=fonts)
+                text.set(fontfamily=fonts, usetex=False)
                 # Dollar signs in names are literal, unlike those in the tick labels of a log axis.
                 if "$" in text.get_text() and "mathdefault" not in text.get_text():
                     text.set_parse_math(False)

@@ -94,6 +94,7 @@ def quiet_style() -> Iterator[None]:
             "svg.fonttype": "path",
             # Do not treat text between two dollar signs in a name as a formula.
             "text.parse_math": False,
+            "text.usetex": False,
         }
     )
     with common, warnings.catch_warnings():

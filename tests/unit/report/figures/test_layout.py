@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import inspect
 import warnings
 from collections.abc import Callable, Sequence
 from functools import cache
 
 import polars as pl
 import pytest
-from matplotlib import font_manager
+from matplotlib import font_manager, rc_context
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
+from matplotlib.text import Text
 from tests.support.branch.days import BUSY, make_journey
 from tests.support.market.small_town import VIDEO, simulate, town
 from tests.support.pages.figure_layout import FIGURES, find_layout_faults, list_texts
@@ -113,6 +115,15 @@ def test_dollar_signs_are_not_parsed_as_maths() -> None:
     assert (text.get_text(), text.get_parse_math()) == (LONG[3], False)
 
 
+@pytest.mark.parametrize("has_own_axes", [False, True])
+def test_names_are_never_sent_to_latex(has_own_axes: bool) -> None:
+    with rc_context({"text.usetex": True}):
+        axes = Figure().subplots() if has_own_axes else None
+        figure = report.churn_by_reason(make_summary(("Q&A desk", "Today")), ax=axes)
+        figure.draw_without_rendering()
+        assert not [text for text in figure.findobj(Text) if text.get_text() and text.get_usetex()]
+
+
 def test_layout_check_detects_faults() -> None:
     """Test the check itself with one overlapping label and one outside the figure."""
     figure = report.churn_by_reason(make_summary())
@@ -143,9 +154,9 @@ def test_wrapped_lines_fit(name: str, width: int) -> None:
 
 def test_figure_docstrings_have_standard_sections() -> None:
     for name in FIGURES:
-        text = getattr(report, name).__doc__
+        text = inspect.getdoc(getattr(report, name))
         for part in ("Parameters", "Returns", "Raises"):
-            assert f"{part}\n    -----" in text, name
+            assert f"{part}\n-----" in text, name
 
 
 def test_empty_summary_is_rejected() -> None:
