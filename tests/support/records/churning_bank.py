@@ -15,6 +15,7 @@ import numpy as np
 import polars as pl
 
 FIRST_MONTH = np.datetime64("2025-01")
+MONTH, DAY = np.timedelta64(1, "M"), np.timedelta64(1, "D")
 PER_DAY, DAYS_PER_MONTH = 304, 21
 MAP = {
     "journey": "Test branch",
@@ -60,7 +61,7 @@ def make_bank(
     remembered, tickets, customers, hazards = np.full(size, 3.0), [], [], []
 
     def list_customers(which, left):
-        joined_on = (FIRST_MONTH + joined[which]).astype("datetime64[D]") + 27
+        joined_on = (FIRST_MONTH + joined[which] * MONTH).astype("datetime64[D]") + 27 * DAY
         segment = np.where(is_student[which], "student", "retail")
         rows = pl.DataFrame({"customer_id": ids[which], "segment": segment, "joined": joined_on})
         return rows.with_columns(left=pl.lit(left, pl.Date))
@@ -68,7 +69,7 @@ def make_bank(
     for month in range(months):
         hazard = risk * ratio ** (remembered - 3)
         hazards.append(hazard.mean())
-        first = (FIRST_MONTH + month).astype("datetime64[D]")
+        first = (FIRST_MONTH + month * MONTH).astype("datetime64[D]")
         who = rng.integers(size, size=(DAYS_PER_MONTH, per_day))
         minute = np.sort(rng.uniform(9 * 60, 17 * 60, who.shape))
         service = rng.gamma(1 / 0.49, 5.5 * 0.49, who.shape)
@@ -85,7 +86,7 @@ def make_bank(
         }
         tickets.append(pl.DataFrame({name: each.ravel() for name, each in columns.items()}, nan_to_null=True))
         leaves = rng.random(size) < -np.expm1(-hazard)
-        customers.append(list_customers(leaves, (first + 27).item()))
+        customers.append(list_customers(leaves, (first + 27 * DAY).item()))
         ids[leaves], joined[leaves], remembered[leaves] = ids.max() + 1 + np.arange(leaves.sum()), month, 3.0
     customers.append(list_customers(slice(None), None))
     return Bank(pl.concat(tickets), pl.concat(customers), -np.expm1(-12 * np.mean(hazards[-12:])))

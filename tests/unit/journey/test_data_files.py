@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pickle
+import sys
 from datetime import date, datetime, time
 from pathlib import Path
 from typing import Any
@@ -315,7 +316,7 @@ def test_column_of_wrong_type_is_rejected(tmp_path: Path, columns: Data, log: Da
         ("below", "this data file does not exist"),
         ("map.yaml", "a .csv, .xlsx or .parquet file is required, found map.yaml"),
         ("a\0b.csv", "the data file cannot be found"),
-        ("x" * 5000, "the data file cannot be found"),
+        ("x" * 5000, "does not exist" if sys.version_info >= (3, 14) else "the data file cannot be found"),
         ("", "this data file does not exist"),
         ("empty.csv", "the data file is empty"),
         ("header.csv", "the data file has no rows"),

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ntpath
+import sys
 from pathlib import PureWindowsPath
 
 import polars as pl
@@ -26,11 +28,15 @@ AWKWARD = [
 ]
 
 
+def is_reserved_on_windows(name):
+    return ntpath.isreserved(name) if sys.version_info >= (3, 13) else PureWindowsPath(name).is_reserved()
+
+
 @pytest.mark.parametrize("name", AWKWARD, ids=range(len(AWKWARD)))
 def test_a_branch_map_is_never_one_of_the_programs_files(name, tmp_path):
     path = get_map_path(tmp_path, name)
     assert path.name.casefold() not in ("bank.yaml", "behaviour.yaml", "journeysim-columns.yaml", ".yaml")
-    assert not PureWindowsPath(path.name).is_reserved()
+    assert not is_reserved_on_windows(path.name)
     assert len(path.name.encode()) < 200
     assert path != get_map_path(tmp_path, path.stem)
     assert path != get_map_path(tmp_path, f"{name} 2")
