@@ -1,10 +1,9 @@
-"""Shared test configuration: the project root, Hypothesis profiles and optional system tools."""
+"""Shared test configuration: the project root, Hypothesis profiles and pages in a browser."""
 
 from __future__ import annotations
 
 import gc
 import os
-import shutil
 import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -13,6 +12,8 @@ from unittest import mock
 
 import pytest
 from hypothesis import settings
+
+pytest_plugins = ["tests.support.machine"]
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -48,11 +49,6 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.slow)
 
 
-def pytest_collection_finish() -> None:
-    """Exempt the imported modules and collected tests from garbage collection, which would rescan them."""
-    gc.freeze()
-
-
 @pytest.fixture(scope="session")
 def root() -> Path:
     """Return the project root, which contains the built-in maps and scenarios."""
@@ -64,28 +60,6 @@ def without_long_horizon() -> Iterator[None]:
     """Skip the 36 months that events and programmes simulate for their NPV alone, in tests that ignore it."""
     with mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False):
         yield
-
-
-@pytest.fixture(scope="session")
-def chinese_font() -> Path:
-    """Return the path of a font with Chinese glyphs, or skip the test."""
-    home = Path(os.environ.get("HOME", "/"))
-    folders = [Path("/usr/share/fonts"), Path("/usr/local/share/fonts"), home / ".fonts"]
-    folders.append(home / ".local/share/fonts")
-    for folder in folders:
-        for font in sorted(folder.rglob("NotoSansCJK*Regular*")):
-            return font
-    pytest.skip("no font with Chinese glyphs here (fonts-noto-cjk); `make system` installs it")
-
-
-@pytest.fixture(scope="session")
-def browser() -> str:
-    """Return the path of the Chromium executable, or skip the test."""
-    for name in ("chromium", "chromium-browser", "google-chrome"):
-        found = shutil.which(name)
-        if found:
-            return found
-    pytest.skip("no Chromium here; `make system` installs it")
 
 
 @pytest.fixture

@@ -23,7 +23,7 @@ has_venv() {
 if [ -n "${PYTHON:-}" ]; then
     set -- "$PYTHON"
 else
-    set -- python3 python3.14 python3.13 python3.12 python3.11
+    set -- python3 python3.15 python3.14 python3.13 python3.12 python3.11
 fi
 too_old="" without_venv="" chosen=""
 for candidate in "$@"; do

@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
+from tests.support.docs import python_guide
 from tests.support.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
 from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
@@ -35,13 +36,7 @@ PYTHON_SMALLER = {
         ('"market.customers=4000", "market.months=6"', '"market.customers=600"'),
         ("replications=10", "replications=2"),
     ),
-    "docs/how-to/analyst.md": (
-        ('"lunch-hour"', '"../small/scenario.yaml"'),
-        ("range(10, 40)", "range(10, 13)"),
-        ("vary=", "replications=2, vary="),
-        ("costs=", "replications=2, fresh=2, costs="),
-        ("30_000", "30_000, replications=2, fresh=2"),
-    ),
+    python_guide.PAGE: python_guide.REPLACEMENTS,
 }
 """Replacements that make a page's Python examples faster to run."""
 

@@ -121,8 +121,18 @@ def test_ci_runs_only_make_targets(root: Path) -> None:
     script = (root / ".ci/run").read_text(encoding="utf-8")
     commands = [line for line in script.splitlines() if line and not line.startswith(("#", "set ", "cd "))]
     real_data, targets = commands[:-3], commands[-3:]
-    assert targets == ["make -j2 system check", "make test", "make test-slow"]
+    assert targets == ["make test", "make -j2 system check", "make test-slow"]
     assert all(line == "fi" or "../shared/data" in line for line in real_data)
+
+
+def test_slow_tests_include_those_that_need_the_font_or_browser(root: Path) -> None:
+    assert '-m "(slow or system) and not claims"' in make(root, "--dry-run", "test-slow").stdout
+
+
+def test_notebooks_extra_can_convert_tables_to_pandas() -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    names = {line.partition(">=")[0] for line in project["optional-dependencies"]["notebooks"]}
+    assert {"pandas", "pyarrow"} <= names
 
 
 def test_lowest_versions_check_covers_every_command() -> None:

@@ -1,0 +1,38 @@
+"""Write the Python guide's examples as a script, which can run without the development packages."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from tests.conftest import ROOT
+from tests.support.docs.blocks import blocks
+from tests.support.docs.sandbox import write_records
+from tests.support.market.maps import write_market
+
+PAGE = "docs/how-to/analyst.md"
+REPLACEMENTS = (
+    ('"lunch-hour"', '"../small/scenario.yaml"'),
+    ("range(10, 40)", "range(10, 13)"),
+    ("vary=", "replications=2, vary="),
+    ("costs=", "replications=2, fresh=2, costs="),
+    ("30_000", "30_000, replications=2, fresh=2"),
+)
+"""Replacements that make the examples faster to run."""
+
+
+def write_guide(folder: Path) -> None:
+    """Write ``guide.py`` and its records into a new folder, and a small scenario beside that folder."""
+    small = folder.with_name("small")
+    small.mkdir(parents=True)
+    write_market(small)
+    folder.mkdir()
+    write_records(folder)
+    script = "\n".join(block.text for block in blocks(ROOT / PAGE) if block.language == "python")
+    for old, new in REPLACEMENTS:
+        script = script.replace(old, new)
+    (folder / "guide.py").write_text(script, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    write_guide(Path(sys.argv[1]))
