@@ -300,7 +300,7 @@ def test_check_warns_of_churn_rate_and_hint_achieves_it(tmp_path):
     assert checked.returncode == 0
     assert "scenario.yaml:8:41: " in checked.stderr
     assert "option Win-back cannot affect the simulation" in checked.stderr
-    hinted = checked.stderr.strip().rpartition("such as ")[2]
+    hinted = checked.stderr.rpartition("such as ")[2].splitlines()[0]
     scenario = load_scenario(write_market(tmp_path, CHURN.replace("CHANGE", hinted)))
     assert not [warning for warning in scenario.warnings if warning.path.startswith("options")]
     retained = run_quietly(scenario).options[1].metrics["retained_fraction"].mean

@@ -27,7 +27,9 @@ class Cause {
     // A greeter group is one that only ever serves the first step of a longer visit.
     this.greeters = map.groups.map((_, group) => {
       const served = map.is_phone ? [] : findVisitsServedBy(days[0], group);
-      return served.length > 0 && served.every(({ steps }) => steps[0].group === group && steps.length > 1);
+      const carriesOn = (step) => step.group === group && step.queue < 0;
+      const isGreeted = ({ steps }) => steps[0].group === group && steps.length > 1 && !steps.some(carriesOn);
+      return served.length > 0 && served.every(isGreeted);
     });
     // Attentiveness is drawn only if it differs between the sides.
     this.attentionDiffers = map.groups.map((_, group) => {
