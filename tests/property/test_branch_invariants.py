@@ -78,7 +78,15 @@ def assert_visits_are_complete(batch: SimulatedDays, steps: StepArrays) -> None:
     at_once = (steps.outcome == StepOutcome.BALKED) | (steps.outcome == StepOutcome.REJECTED)
     assert np.array_equal(steps.ended[at_once], steps.joined[at_once])
     queue = steps.queue
-    assert np.array_equal(steps.group == NONE, (queue == NONE) | ~started)
+    points, continues = batch.plan.touchpoint_plans, steps.continues_conversation
+    assert np.array_equal(steps.group == NONE, ((queue == NONE) & ~continues) | ~started)
+    for row in np.flatnonzero(continues):
+        point, earlier = points[steps.touchpoint[row]], slice(row - steps.step[row] + 1, row)
+        assert point.same_server
+        assert set(point.queues) & set(batch.plan.group_plans[steps.group[row]].serves)
+        assert (
+            (steps.group[earlier] == steps.group[row]) & (steps.server[earlier] == steps.server[row])
+        ).any()
     # For service by a held server, the server's time is recorded on another step.
     assert ((steps.released >= steps.ended) | (steps.released == steps.started)).all()
     assert np.array_equal(steps.released[steps.group == NONE], steps.ended[steps.group == NONE])
@@ -87,7 +95,7 @@ def assert_visits_are_complete(batch: SimulatedDays, steps: StepArrays) -> None:
     assert (steps.outcome[steps.follow_up != NONE] == StepOutcome.SERVED).all()
     assert (steps.queue_length_seen[queue == NONE] == NONE).all()
     for group, plan in enumerate(batch.plan.group_plans):
-        assert set(queue[steps.group == group]) <= set(plan.serves)
+        assert set(queue[(steps.group == group) & ~continues]) <= set(plan.serves)
 
 
 def assert_queue_discipline(batch: SimulatedDays, day: StepArrays) -> None:
@@ -140,7 +148,8 @@ def assert_work_conserving(plan: BranchPlan, capacity: tuple[ServerSchedule, ...
         on_duty = [count_at(capacity[group], start) for group in groups]
         for number in set(queue[waiting & (day.joined <= start) & (start < wait_end)]):
             assert all(busy[group] >= on_duty[group] for group in serving[number])
-        for group in set(day.group[(day.started == start) & (day.released > start)]) - {NONE}:
+        begins = (day.started == start) & (day.released > start) & ~day.continues_conversation
+        for group in set(day.group[begins]) - {NONE}:
             # The last server on duty serves the waiting customers before leaving.
             has_gone = not any(capacity[group].counts[np.searchsorted(capacity[group].ticks, start) :])
             assert busy[group] <= max(on_duty[group], has_gone)
@@ -155,7 +164,7 @@ def assert_servers_serve_one_at_a_time(capacity: tuple[ServerSchedule, ...], day
         assert (day.ended[mine[:-1]] <= day.started[mine[1:]]).all()
         taken = mine[day.released[mine] > day.started[mine]]
         assert (day.released[taken[:-1]] <= day.started[taken[1:]]).all()
-        for tick in day.started[taken].tolist():
+        for tick in day.started[taken[~day.continues_conversation[taken]]].tolist():
             down = down_at(capacity[group], tick)
             assert server not in down
             assert server <= max(count_at(capacity[group], tick), 1) + len(down)
