@@ -21,6 +21,7 @@ from journeysim import load_scenario
 from journeysim.calibration.validation.backtest import CounterSetup
 from journeysim.errors import InputError
 from journeysim.journey import (
+    build_extra_wait_changes,
     compute_arrival_mix,
     compute_newcomer_shares,
     find_steps_without_wait,
@@ -110,3 +111,7 @@ def test_queue_that_nobody_joins_is_neither_changed_nor_improved(tmp_path):
     improvements = str(list_improvements(scenario.baseline_option))
     assert "queues.s0.waiting_conditions" in improvements
     assert "queues.s1.waiting_conditions" not in improvements
+
+
+def test_extra_wait_goes_only_to_the_first_queue_of_a_conversation():
+    assert [*build_extra_wait_changes(make_journey(split_service(3)), 5)] == ["queues.s0.extra_wait"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from journeysim.journey.checks.conversations import find_bypassed_queues
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
@@ -24,7 +25,7 @@ def build_extra_wait_changes(journey: Journey, minutes: float) -> dict[str, dict
         for name, point in journey.touchpoints.items()
         if point.lane == "front" and name not in greetings
         for line in journey.lines_of(point)
-    }
+    } - find_bypassed_queues(journey)
     line_groups = {journey.queues[line].line_group for line in lines} - {None}
     changes = {}
     for name, queue in journey.queues.items():
