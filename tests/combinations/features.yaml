@@ -95,8 +95,9 @@ step costs and rework:
 conversation:
   journey:
     touchpoints:
-      counter: {next: [{to: sign, probability: 0.5}]}
-      sign: {stage: Serve, queue: line, service_time: 2 min, same_server: true, next: [{to: leave}]}
+      door: {next: [{to: identify, probability: 0.5}]}
+      identify: {stage: Serve, queue: line, service_time: 2 min, next: [{to: counter}]}
+      counter: {same_server: true}
 new step:
   options:
     Change: {set: {touchpoints.desk: {queue: line, service_time: 2 min, next: door}, needs.loan.start: desk}}
