@@ -173,8 +173,15 @@ def test_totals_match_visits_and_steps(data: dict[str, Any]) -> None:
         assert np.array_equal(totals.sums[1 : 1 + segments].sum(axis=0), totals.sums[0])
         assert totals.sums[0, ScoreSum.COUNT] == batch.arrivals.tick.size
         of_points = totals.sums[1 + segments :]
-        for column in (ScoreSum.WAITS, ScoreSum.WAIT_SCORE, ScoreSum.ENCOUNTERS, ScoreSum.ENCOUNTER_SCORE):
+        for column in (ScoreSum.WAITS, ScoreSum.WAIT_SCORE):
             assert of_points[:, column].sum() == totals.sums[0, column]
+        # Each step has a score of its own, but an encounter of several steps counts once overall.
+        for sums, rated in (
+            (of_points.sum(axis=0), scores.encounter_moment),
+            (totals.sums[0], scores.encounter_moment[scores.is_main]),
+        ):
+            assert sums[ScoreSum.ENCOUNTERS] == np.isfinite(rated).sum()
+            assert sums[ScoreSum.ENCOUNTER_SCORE] == np.nansum(rated) * 2**20
         assert of_points[:, ScoreSum.COUNT].sum() == (~np.isnan(scores.step_score)).sum()
 
 
@@ -226,4 +233,5 @@ def test_experience_rules_affect_only_score_metrics() -> None:
     assert ("all", "", "score_mean") in moved
     assert {metric for _, _, metric in moved} <= {
         "score_mean", "good_visits_fraction", "visit_promoter_score", "wait_score_mean",
+        "good_cases_fraction", "very_good_cases_fraction",
     }  # fmt: skip

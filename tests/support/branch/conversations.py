@@ -87,6 +87,7 @@ SETTINGS: dict[str, Data] = {
     "speed-up": {"changes": {"staff.tellers.speeds_up": {"from_length": 1, "time_factor": 0.5}}},
     "wrap-up and cost": {"each": lambda k: {"wrap_up": fixed(3 / k), "cost": 12 / k}},
     "moment of truth": {"each": lambda k: {"moment_of_truth": True, "kano": "must_be"}},
+    "moment of truth at the end": {"last": {"moment_of_truth": True}},
     "one queue, with rules": {
         "each": lambda k: {"queue": "s0"},
         "changes": {
