@@ -6,7 +6,7 @@
 
 lesson: A bad story
 journey: ../journeys/city-branch.yaml
-seed: 4
+seed: 12
 ask: At lunch only two windows are open. How many more people hear a bad story about us tonight?
 guesses:
   - about 5

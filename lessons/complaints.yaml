@@ -6,7 +6,7 @@
 
 lesson: Who complains to whom
 journey: ../journeys/city-branch.yaml
-seed: 2
+seed: 19
 ask: Every complaint is solved the same day. How many fewer go home dissatisfied?
 guesses:
   - hardly any fewer

@@ -14,7 +14,7 @@ STORIES = (ROOT / "docs/explanation/word-of-mouth.md").read_text(encoding="utf-8
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"first visit closes (\d+%) of the gap and later ones (\d+%), but downward moves are (\S+) times",
+    (r"first case closes (\d+%) of the gap and later ones (\d+%), but downward moves are (\S+) times",
      "satisfaction", ("first_visit", "later_visit", "downwards")),
     (r"(\d+%) of customers only grumble, (\d+%) complain to the bank and (\d+%) go public", "complaints",
      ("grumble", "complain", "media")),

@@ -198,9 +198,13 @@ def test_broken_promise_is_felt_only_through_its_score():
 
 def test_late_case_that_ends_without_a_contact_is_rated():
     steps = {"form": app(then="work"), "work": file(fixed("3 days"))}
-    (record,) = replicate(describe(10, steps, {"promised_within": "2 days", "score_if_late": -0.25}), count=1)
-    assert set(record.cases.drop_nulls("end")["last_score"]) == {-0.25}
-    assert record.metrics["need_step", "claim: work", "dissatisfied_fraction"] == 1
+    unfelt, felt = (
+        replicate(describe(200, steps, {"promised_within": "2 days", "score_if_late": score}), count=1)[0]
+        for score in (0, -0.25)
+    )
+    notice, late = (each.cases.drop_nulls("end")["last_score"] for each in (unfelt, felt))
+    assert set((late - notice).filter(notice < 1)) == {-0.25}
+    assert felt.metrics["need_step", "claim: work", "dissatisfied_fraction"] == pytest.approx(0.5, abs=0.05)
 
 
 # -- results by case ---------------------------------------------------------------------------------------

@@ -20,6 +20,7 @@ from journeysim.market.customers.members import (
     age_members,
     compute_share,
 )
+from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.market.parameters.state_schema import CustomerState
@@ -128,14 +129,16 @@ def _add_joiners(
 # During a month
 
 
-def enter_states(option: OptionState, month: int, elapsed: int, streams: RandomStreams) -> None:
+def enter_states(
+    option: OptionState, visits: Visits, month: int, elapsed: int, streams: RandomStreams
+) -> None:
     """Let customers enter states through this month's outcomes and bad visits, or without a cause."""
     state = option.state
     for name, each in option.states.members.items():
         form, ours = each.form, np.flatnonzero(state.bank == OURS)
         if elapsed < 0 and not form.fills_in_warm_up:
             continue
-        stays_out = (1 - form.probability) ** _count_causes(option, each, month)[ours]
+        stays_out = (1 - form.probability) ** _count_causes(option, each, visits, month)[ours]
         # A cause restarts a member's time, but the yearly rate applies only to the others.
         stays_out[each.months_left[ours] == 0] *= (1 - form.entering_per_year) ** (1 / MONTHS_PER_YEAR)
         chance = (1 - stays_out) * _flag_segments(option.market, form)[state.segment[ours]]
@@ -146,17 +149,17 @@ def enter_states(option: OptionState, month: int, elapsed: int, streams: RandomS
         each.months_left[ours[_draw(streams, "entry", name, ours, month) < chance]] = form.duration
 
 
-def _count_causes(option: OptionState, members: Members, month: int) -> FloatArray:
+def _count_causes(option: OptionState, members: Members, visits: Visits, month: int) -> FloatArray:
     """Count each person's outcomes and bad visits that lead into a state, and remember the bad visits."""
     form, causes, latest = members.form, np.zeros(option.state.people), members.bad_months
     for branch in option.get_our_branches() if form.outcomes else ():
         for names, (_day, person, outcome) in branch.ended:
             np.add.at(causes, person[np.isin(names, form.outcomes)[outcome]], 1)
     if form.bad_visits:
-        bad_visits = np.zeros(causes.size, dtype=np.int64)
-        for branch in option.get_our_branches():
-            is_bad = branch.contacts.score < option.behaviour.word_of_mouth.bad_below
-            np.add.at(bad_visits, np.append(branch.contacts.person[is_bad], branch.let_down), 1)
+        contacts = option.list_our_contacts(visits)
+        upset = [contacts.person[contacts.score < option.behaviour.word_of_mouth.bad_below]]
+        upset += [branch.let_down for branch in option.get_our_branches()]
+        bad_visits = np.bincount(np.concatenate(upset), minlength=causes.size)
         for nth in range(bad_visits.max()):
             person = np.flatnonzero(bad_visits > nth)
             latest[1:, person] = latest[:-1, person]
