@@ -186,7 +186,7 @@ def test_the_workbook_has_sheets_by_step_outcome_and_segment(folder, tmp_path):
     book = CalamineWorkbook.from_path(str(run.to_excel(tmp_path / "answer.xlsx")))
     for sheet, row, heading, key in (
         ("Steps and delays", "online: check", "Staff min per day", ("online: check", "staff_min_per_day")),
-        ("Outcomes", "refused", "Satisfied cases", ("refused", "satisfied_cases_fraction")),
+        ("Outcomes", "refused", "Satisfied at end", ("refused", "satisfied_cases_fraction")),
         ("Segments", "firms", "Success rate", ("firms", "success_fraction")),
         ("Cost per case", "=in person", "Cost per success", ("=in person", "cost_per_success")),
     ):

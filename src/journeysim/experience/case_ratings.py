@@ -10,6 +10,7 @@ import numpy as np
 
 from journeysim.branch import Metric, OpenDay, SimulatedDays, hash_name
 from journeysim.experience.cases import CaseMemory, ScoredCases
+from journeysim.experience.impressions import Labels
 from journeysim.experience.outcomes import FeltEndings
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import ExperiencePlan
@@ -75,7 +76,7 @@ class CaseCounter:
         self, batch: SimulatedDays, scores: VisitScores, felt: FeltEndings | None, experience: ExperiencePlan
     ) -> None:
         """Add the contacts and endings of some days."""
-        self._memory = self._memory.add(batch, scores, felt, experience)
+        self._memory = self._memory.add(batch, scores, felt, experience, Labels())
         self._seen += [day.number for day in batch.days]
         last_day = self.days[len(self._seen) - 1].number
         is_full = self._memory.count_rows() > self._open_rows + _MAX_NEW_ROWS

@@ -51,3 +51,8 @@ def test_deleted_entry_is_an_edit_but_a_plain_copy_is_not():
     del journey.staff["tellers"]
     with pytest.raises(InputError, match="staff: a loaded map cannot be edited"):
         journey.to_dict()
+
+
+def test_the_hint_works_when_followed():
+    journey = journeysim.load_journey("four-tellers").set("staff.tellers.count", 9)
+    assert journey.run(days=1, replications=1, jobs=1)["Today"]["wait_mean_min"] < 0.1

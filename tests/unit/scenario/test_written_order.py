@@ -113,6 +113,6 @@ def test_the_order_of_needs_and_routes_selects_random_numbers(plain, path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["counter", "young", "cash", "granted", "tellers", "rope", "Shop"])
-def test_the_names_of_touchpoints_and_segments_select_random_numbers(plain, name):
+def test_the_names_of_touchpoints_segments_and_teams_select_random_numbers(plain, name):
     renamed = json.loads(json.dumps(SHOP).replace(f'"{name}"', '"renamed"'))
-    assert (list_totals(simulate(renamed)) == plain) != (name in ("counter", "young"))
+    assert (list_totals(simulate(renamed)) == plain) != (name in ("counter", "young", "tellers"))

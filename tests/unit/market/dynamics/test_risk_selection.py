@@ -59,12 +59,12 @@ def test_corrected_losses_add_up_and_stay_possible(balance, customers, due):
     assert_allclose(corrected.after.sum(), flows.before.sum())
 
 
-def simulate_effects(metric, months, seeds):
+def simulate_effects(metric, months, seeds, behaviour=()):
     """Return a metric for the baseline and for fewer tellers, shape (seeds, 2)."""
     scenario = make_scenario(
         {"Today": {}, "Option": {"set": {"staff.tellers.count": 1}}},
         {"months": months},
-        set={"behaviour.churn.annual_rate": 0.6},
+        set={"behaviour.churn.annual_rate": 0.6, **dict(behaviour)},
     )
     options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
     return np.array(
@@ -86,9 +86,10 @@ def test_risk_correction_keeps_the_mean_and_reduces_the_noise(monkeypatch):
     def measure_retention(months):
         return months[-1]["retained"] / months[0]["customer_months"]
 
-    corrected = simulate_effects(measure_retention, 12, range(30))
+    unequal = {"behaviour.churn.heterogeneity": 1.0}  # the correction matters where risks differ
+    corrected = simulate_effects(measure_retention, 12, range(16), unequal)
     monkeypatch.setattr(month, "add_losses", lambda flows, _: flows)
-    uncorrected = simulate_effects(measure_retention, 12, range(30))
+    uncorrected = simulate_effects(measure_retention, 12, range(16), unequal)
     assert_same_mean(corrected, uncorrected)
     assert np.diff(corrected).std() < np.diff(uncorrected).std()
 
