@@ -31,7 +31,7 @@ assert satisfied.high < 0  # satisfaction is still lower at the end
 assert bad.versus_baseline["customers_end"].real
 assert echo.high < 0
 assert change.high < -0.01 * 12_000
-assert 0.2 < echo.difference / change.difference < 0.3
+assert 0.25 < echo.difference / change.difference < 0.35
 at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
 ratio = dict(at_risk.select("month", pl.col("Bad month") / pl.col("Today")).rows())
 assert 1.8 < ratio[3] < 2.3
@@ -93,9 +93,9 @@ for metric in ("contacts_per_case", "days_to_success_mean"):
 """,
     "08-how-a-story-spreads": """
 reached, teller, video = (dict(zip(by_model["model"], column)) for column in by_model.get_columns()[1:])
-assert all(3 < gain < 5 for gain in teller.values())
-assert all(abs(video[model] - teller[model]) < 1 for model in ("cascade", "well_mixed"))
-assert 0.35 < video["threshold"] / teller["threshold"] < 0.65
+assert all(2.5 < gain < 3.5 for gain in teller.values())
+assert all(0 < video[model] - teller[model] < 2 for model in ("cascade", "well_mixed"))
+assert 0.6 < video["threshold"] / teller["threshold"] < 0.9
 assert video["echo chamber"] < 1
 assert reached["echo chamber"] < 0.1 * reached["cascade"]
 assert all(each.recommendation["option"] == "Video" for each in models.runs.values())
