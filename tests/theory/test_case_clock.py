@@ -226,8 +226,10 @@ def test_cost_per_success_and_results_by_segment_and_outcome():
     assert_metric(records, ("segment", "new", "success_fraction"), 0.5, 0.05)
     for record in records:
         assert record.metrics["segment", "known", "success_fraction"] == 1
-        assert record.metrics["outcome", "refused", "last_score_mean"] == pytest.approx(-0.6, abs=1e-5)
-        assert record.metrics["outcome", "refused", "satisfied_cases_fraction"] == 0
+    # A refusal scores as a notice, 0.25 - 0.6, with a standard deviation of 0.25.
+    for metric, expected in (("last_score_mean", -0.35), ("satisfied_cases_fraction", 0.081)):
+        found = [record.metrics["outcome", "refused", metric] for record in records]
+        assert sum(found) / len(found) == pytest.approx(expected, abs=0.02)
 
 
 @pytest.mark.slow
