@@ -51,22 +51,20 @@ CHANGES: dict[str, tuple[dict[str, object], int, int]] = {
 MORE: dict[str, dict[str, object]] = {
     "Advisers indifferent": {"staff.advisers.attentive_share": 0, "staff.vip_window.attentive_share": 0},
     "Nobody attentive": all_staff("attentive_share", 0, PEOPLE),
-    "Nobody tells": SILENCE,
-    "Half the tellers, nobody tells": SILENCE | {"staff.tellers.count": 2},
 }
+RIVALS = {
+    "Rival A": {"share": 0.4},
+    "Rival B": {"share": 0.25},
+    "New bank": {"score": {"mean": 0.5, "sd": 0.4}, "reputation": 0.4},
+}
+MARKET = {"customers": 12000, "months": 12, "rivals": RIVALS}
 
 
 @pytest.fixture(scope="module")
 def town() -> Town:
-    rivals = {
-        "Rival A": {"share": 0.4},
-        "Rival B": {"share": 0.25},
-        "New bank": {"score": {"mean": 0.5, "sd": 0.4}, "reputation": 0.4},
-    }
     changes = {name: change for name, (change, *_) in CHANGES.items()} | MORE
     options: dict[str, object] = {"Today": {}} | {name: {"set": change} for name, change in changes.items()}
-    market = {"customers": 12000, "months": 12, "rivals": rivals}
-    return simulate_town("city-branch.yaml", 8, options=options, parameter_sampling="spread", **market)
+    return simulate_town("city-branch.yaml", 8, options=options, parameter_sampling="spread", **MARKET)
 
 
 @pytest.mark.parametrize("option", CHANGES)
@@ -108,16 +106,21 @@ def test_unstaffed_branch_causes_early_bad_word_of_mouth(town: Town) -> None:
     assert town.options["Nobody works here"].mean("satisfied_fraction") < 0.5
 
 
-def test_bad_stories_affect_acquisition_more_than_churn(town: Town) -> None:
-    """East, Romaniuk, Chawdhary & Uncles (2017) report a ratio above 4 to 1 across many industries."""
+def test_bad_stories_affect_acquisition_more_than_churn() -> None:
+    """East, Romaniuk, Chawdhary & Uncles (2017) report a ratio above 4 to 1 across many industries.
+
+    The preset's single values stand for that ratio. It concerns existing customers, whereas ``lost`` also
+    falls with every newcomer who stays away.
+    """
+    half = {"staff.tellers.count": 2}
+    changes = {"Half": half, "Silent": SILENCE, "Both": SILENCE | half}
+    options = {"Today": {}} | {name: {"set": change} for name, change in changes.items()}
+    town = simulate_town("city-branch.yaml", 4, options=options, **MARKET)
 
     def by_stories(metric: str) -> float:
-        heard = town.differences("Half the tellers", metric)
-        return float(
-            (heard - town.differences("Half the tellers, nobody tells", metric, less="Nobody tells")).mean()
-        )
+        return (town.differences("Half", metric) - town.differences("Both", metric, less="Silent")).mean()
 
-    assert 3 < by_stories("acquired") / -by_stories("lost") < 5
+    assert 3 < by_stories("acquired") / (MARKET["customers"] * by_stories("retained_fraction")) < 5
 
 
 def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
