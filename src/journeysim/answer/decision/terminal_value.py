@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from journeysim.answer.decision.records import Finding, Money
 from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 
@@ -24,10 +25,11 @@ def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
         }
         for metric in (NPV, NPV_WITH_TERMINAL_VALUE)
     )
+    reversed_names = {option.name for option in card.others if is_reversed_by_lifetime_value(card, option)}
     changes = [
         Finding.of("turns_into_gain" if amount > 0 else "turns_into_loss", option=name, amount=Money(amount))
         for name, amount in sorted(with_terminal_value.items(), key=lambda item: -item[1])
-        if amount * npv[name] < 0 and _has_clear_sign(card, name)
+        if name in reversed_names
     ][:_MAX_REVERSALS]
     order = sorted((option.name for option in card.ranked_options), key=lambda name: -npv[name])
     for before, after in zip(order, sorted(order, key=lambda name: -with_terminal_value[name]), strict=True):
@@ -38,9 +40,10 @@ def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
         yield Finding.of("terminal_value", effects=tuple(changes))
 
 
-def _has_clear_sign(card: Scorecard, name: str) -> bool:
-    """Return whether an option's NPV with the terminal value is significant, or never changes its sign."""
-    option = card.get_result(name)
-    assert option is not None
+def is_reversed_by_lifetime_value(card: Scorecard, option: OptionResult) -> bool:
+    """Return whether the terminal value changes the sign of an NPV, significantly or in every replication."""
+    if not card.uses_npv or NPV_WITH_TERMINAL_VALUE not in card.baseline.metrics:
+        return False
     total = card.get_gain_distribution(option, NPV_WITH_TERMINAL_VALUE)
-    return total.is_significant or bool((total.gains > 0).all() or (total.gains < 0).all())
+    is_clear = total.is_significant or total.sample_count in (total.win_count, total.loss_count)
+    return is_clear and round(total.mean) * round(card.get_mean_gain(option)) < 0

@@ -43,12 +43,18 @@ def find_word_of_mouth(card: Scorecard, option: OptionResult) -> Iterator[Findin
     is_clear = change.is_significant and change.rounded_change != 0
     if customers is not None and is_clear:
         has_prices = bool(card.compute_mean_price_change(option))
-        yield Finding.of("customer_parts", **customers._asdict(), has_prices=has_prices)
+        yield Finding.of(
+            "customer_parts",
+            **customers._asdict(),
+            has_prices=has_prices,
+            is_entered=card.has_entered_effects(option),
+        )
     is_decisive = False
     if npv is not None and card.uses_npv and any(npv.heard):
         is_decisive = bool(card.get_gain_distribution(option).pays_off) and npv.own.mean <= 0
         if is_decisive or (is_clear and customers is not None and round(customers.heard.mean)):
-            yield Finding.of("npv_parts", **npv._asdict(), largest=card.largest_npv)
+            whole = card.get_gain_distribution(option).spread
+            yield Finding.of("npv_parts", **npv._asdict(), whole=whole, largest=card.largest_npv)
     if is_decisive:
         yield Finding.of("pays_by_word_of_mouth")
     elif customers is not None and is_clear and round(customers.own.mean) * change.gain <= 0:

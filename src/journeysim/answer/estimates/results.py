@@ -123,13 +123,21 @@ class OptionResult:
 
         From this month on, the confidence interval of the cumulative NPV stays above 0.
         """
-        npv = {
-            int(key.name): comparison.difference
+        return self._find_lasting_gain(lambda npv: npv.low > 0)
+
+    @cached_property
+    def break_even_month(self) -> int | None:
+        """The month from which the mean of the cumulative NPV is never negative, or None."""
+        return self._find_lasting_gain(lambda npv: npv.difference >= 0)
+
+    def _find_lasting_gain(self, is_ahead: Callable[[Difference], bool]) -> int | None:
+        ahead = {
+            int(key.name): is_ahead(comparison.difference)
             for key, comparison in self.comparisons.items()
             if key.scope == "ahead"
         }
-        last_unpaid = max((month for month, difference in npv.items() if not difference.low > 0), default=0)
-        return last_unpaid + 1 if last_unpaid + 1 in npv else None
+        last_behind = max((month for month in ahead if not ahead[month]), default=0)
+        return last_behind + 1 if last_behind + 1 in ahead else None
 
     def by(self, scope: str) -> dict[str, dict[str, Estimate]]:
         """Return the metric estimates for each subgroup of one type, such as each touchpoint.
@@ -272,6 +280,7 @@ def serialise_option(option: OptionResult) -> dict[str, Any]:
             for metric, estimates in months.items()
         }
         document["payback_month"] = option.payback_month
+        document["break_even_month"] = option.break_even_month
     document["versus_baseline"] = {
         metric: serialise_comparison(comparison) for metric, comparison in option.versus_baseline.items()
     }

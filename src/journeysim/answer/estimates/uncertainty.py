@@ -133,6 +133,20 @@ class Spread(NamedTuple):
     low: float
     high: float
 
+    def round_to_precision(self) -> Spread:
+        """Return the figures without the digits that the range shows to be unknown.
+
+        The largest keeps two digits, or three if the range is narrow. For example, 129 between 73 and 199
+        becomes 130 between 70 and 200. A figure that would vanish keeps its first digit.
+        """
+        largest = max(map(abs, self))
+        step = max(min((self.high - self.low) / 3, largest / 10), largest / 100, 1.0)
+
+        def round_figure(figure: float) -> float:
+            return round(figure, -math.floor(math.log10(min(step, max(abs(figure), 1.0)))))
+
+        return Spread(*map(round_figure, self)) if all(map(math.isfinite, self)) else self
+
 
 @dataclass(frozen=True)
 class GainDistribution:

@@ -27,7 +27,7 @@ from journeysim.answer.remarks import (
     describe_variance_reduction,
     list_permanent_options,
 )
-from journeysim.answer.tables import breakdowns, cases as case_tables, summaries as tables
+from journeysim.answer.tables import breakdowns, cases as case_tables, over_time, summaries as tables
 from journeysim.answer.tables.breakdowns import Breakdown
 from journeysim.answer.tables.details import build_changes_frame, build_changes_tables
 from journeysim.answer.tables.funnel import build_funnel_tables
@@ -137,8 +137,10 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
     ),
     "touchpoints": ResultTable(_for_all_options(tables.build_touchpoint_tables), _select_rows("touchpoint")),
     "staff": _break_down(breakdowns.STAFF),
+    "hours": ResultTable(over_time.build_hours_tables, _select_rows("half_hour")),
     "days": _break_down(breakdowns.DAY_TYPES, breakdowns.CHANGED_DAY_SETS),
     "branches": _break_down(breakdowns.BRANCHES),
+    "retention": _of_market(over_time.build_retention_tables, over_time.select_retention),
     "loyalty": _of_market(tables.build_loyalty_tables, _select_rows("rung")),
     "churn": _of_market(
         lambda run: [*tables.build_churn_tables(run), *_break_down(case_tables.LAST_OUTCOMES).build(run)],

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
+from journeysim.answer.derived import Curve, estimate_retention
 from journeysim.answer.estimates.backlogs import DURATIONS
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import OptionComparer
@@ -387,7 +388,7 @@ _COMPLAINT_HEADINGS = {
     "media": gettext_noop("went public\n(assumed)"),
 }
 _MONTH_COLUMNS = (
-    _CUSTOMERS_COLUMN, LOST, ACQUIRED,
+    _CUSTOMERS_COLUMN, build_column("retained_fraction", decimals=1), LOST, ACQUIRED,
     MetricColumn("joined", gettext_noop("added by\nthe option"), only_if_seen=True),
     SATISFIED_CUSTOMERS, build_column("told_good", heading=gettext_noop("told of\ngood visits")),
     build_column("told_bad", heading=gettext_noop("told of\nbad visits")),
@@ -518,21 +519,29 @@ def build_monthly_tables(run: ComparedRun, options: Options = None) -> list[Data
     step = -(-months // MAX_MONTH_ROWS)
     shown = [month for month in range(1, months + 1) if (months - month) % step == 0]
     others = [option for option in run.options if option is not run.baseline]
+    curves = estimate_retention(run.metrics).get("", {})
     thinned = _(" (monthly values; 1 month in {n} is shown)").format(n=step) if step > 1 else ""
     return [
         build_estimates_table(
             _("By month, {option}").format(option=option.name) + thinned,
             "",
-            {_("month {n}").format(n=month): _get_month_estimates(option, month) for month in shown},
+            {
+                _("month {n}").format(n=month): _get_month_estimates(option, month, curves.get(option.name))
+                for month in shown
+            },
             _MONTH_COLUMNS,
         )
         for option in options or [run.baseline, *others][:_MAX_MONTHLY_TABLES]
     ]
 
 
-def _get_month_estimates(option: OptionResult, month: int) -> dict[str, Estimate]:
+def _get_month_estimates(option: OptionResult, month: int, retention: Curve | None) -> dict[str, Estimate]:
     keys = (MetricKey("all", "", column.metric, month) for column in _MONTH_COLUMNS)
-    return {key.metric: option.estimates[key] for key in keys if key in option.estimates}
+    estimates = {key.metric: option.estimates[key] for key in keys if key in option.estimates}
+    if retention is not None:
+        mean, low, high = (float(each[month]) for each in retention[1:])
+        estimates["retained_fraction"] = Estimate(mean, low, high, option.replications)
+    return estimates
 
 
 def _format_part_heading(name: str) -> str:

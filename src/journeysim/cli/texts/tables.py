@@ -27,8 +27,8 @@ from journeysim.language import _, translate_name
 from journeysim.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 _ALL = "all"
-_MAX_LINES = 79
-"""The length that ``--details`` aims at, which leaves room for a note within 80 lines."""
+_MAX_LINES = 99
+"""The length that ``--details`` aims at, which leaves room for a note within 100 lines."""
 _CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2, 1)
 """How many steps and staff groups it lists for each option: the first number that fits."""
 _RECORD_ROWS = 10

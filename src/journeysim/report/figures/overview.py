@@ -12,6 +12,8 @@ from matplotlib.figure import Figure
 from journeysim.answer import Run, choose_satisfaction_metric
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
+from journeysim.report.figures.chain import draw_chain
+from journeysim.report.figures.chain_content import build_chain_content, has_chain
 from journeysim.report.figures.curves import reputation_by_month, retention_curve
 from journeysim.report.figures.days import queue_lengths_by_time, utilisation_by_hour, wait_by_time
 from journeysim.report.figures.markets import churn_by_reason, customers_by_rung, told_by_month
@@ -60,6 +62,14 @@ def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | Non
         return _plot_levels(overall, metrics, run.keys(), _(title), ax)
 
 
+def plot_chain(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
+    """Plot the chain for the option that the verdict names or, where that would mislead, the overview."""
+    with use_language(language := choose_language(run, language)):
+        return (
+            draw_chain(build_chain_content(run), ax) if has_chain(run) else plot_overview(run, ax, language)
+        )
+
+
 def _plot_levels(
     overall: pl.DataFrame, metrics: list[str], options: list[str], title: str, ax: AxesLike | None
 ) -> Figure:
@@ -79,6 +89,7 @@ def _plot_levels(
 
 _KINDS: Mapping[str, Callable[..., Figure]] = {
     "overview": plot_overview,
+    "chain": plot_chain,
     "differences": option_differences,
     "emotions": emotion_curve,
     "waits": wait_by_time,

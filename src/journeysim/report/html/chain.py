@@ -16,7 +16,6 @@ from journeysim.answer import (
     SERVICE_LEVEL,
     EffectSize,
     OptionResult,
-    Recommendation,
     Scorecard,
     compute_very_satisfied_share,
     estimate_retention,
@@ -29,6 +28,7 @@ from journeysim.answer import (
     format_value,
 )
 from journeysim.language import _, translate_name
+from journeysim.market import MONTHS_PER_YEAR
 from journeysim.report.html.chain_money import build_money_part
 from journeysim.report.html.chain_parts import (
     ChainContext,
@@ -55,10 +55,14 @@ _MIN_VISIBLE_GAP = 0.25
 _RETAINED = "retained_fraction"
 
 
-def build_chain(card: Scorecard, advice: Recommendation) -> tuple[ChainPart, ...]:
-    """Build the report sections that trace cause and effect, from waiting times to profit."""
-    context = ChainContext(card, advice)
-    builders = (_build_waits, _build_feelings, _build_word_of_mouth, _build_retention, build_money_part)
+def build_chain(card: Scorecard, *, has_picture: bool = False) -> tuple[ChainPart, ...]:
+    """Build the report sections that trace cause and effect, from waiting times to profit.
+
+    ``has_picture`` says that the chain picture already shows the feelings and the stories.
+    """
+    context = ChainContext(card)
+    between = () if has_picture else (_build_feelings, _build_word_of_mouth)
+    builders = (_build_waits, *between, _build_retention, build_money_part)
     return tuple(filter(None, (build(context) for build in builders)))
 
 
@@ -283,22 +287,8 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
     if math.isnan(get_mean(context.baseline, metric)):
         return None
     selection, bars = context.select_by_metric(metric), []
-    # In a market, the first page's "satisfied" is the customers' lasting attitude, so visits are good or bad.
-    share, finding, *labels = (
-        (
-            _("{share} good"),
-            _("{share} of visits are a bad experience"),
-            _("poor"),
-            _("fairly good"),
-            _("very good"),
-        )
-        if card.has_market
-        else (
-            _("{share} satisfied"),
-            _("{share} of visits leave the customer dissatisfied"),
-            *(_("dissatisfied"), _("fairly satisfied"), _("very satisfied")),
-        )
-    )
+    share, finding = _("{share} satisfied"), _("{share} of visits leave the customer dissatisfied")
+    labels = _("dissatisfied"), _("fairly satisfied"), _("very satisfied")
     title, heading = _("How visits felt"), _("Visits by how the customer felt afterwards")
     if metric == SATISFIED_CASES:
         title, heading = _("How cases felt"), _("Cases by how the customer felt about the whole")
@@ -330,14 +320,14 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
 
 
 def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
-    """Compare the numbers of people who hear of bad and of good visits in an average month."""
+    """Compare the numbers of bad and of good stories heard a year."""
     market = context.card.run.scenario.baseline_option.market
     if market is None:
         return None
     told = {
         option.name: (
-            get_mean(option, "told_bad") / market.months,
-            get_mean(option, "told_good") / market.months,
+            get_mean(option, "told_bad") * MONTHS_PER_YEAR / market.months,
+            get_mean(option, "told_good") * MONTHS_PER_YEAR / market.months,
         )
         for option in context.card.options
     }
@@ -353,11 +343,11 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
         name = translate_name(option.name)
         bars.append(Bar(name, (("bad", -its_bad), ("good", its_good)), f"{its_good:,.0f}", f"{its_bad:,.0f}"))
     chart = BarChart(
-        _("People told in an average month"),
+        _("Stories heard a year"),
         tuple(bars),
-        (("bad", _("of a bad visit")), ("good", _("of a good visit"))),
+        (("bad", _("bad stories heard")), ("good", _("good stories heard"))),
     )
-    finding = _("Each month, {bad} people hear of a bad visit and {good} of a good one")
+    finding = _("People hear {bad} bad and {good} good stories a year")
     clause = ""
     if (named := selection.named) is not None:
         its_bad, its_good = told[named.name]
@@ -370,17 +360,17 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
 def _describe_stories(card: Scorecard, option: OptionResult, more_bad: int, more_good: int) -> str:
     """Return a phrase that describes a what-if option's clearest effect on word of mouth.
 
-    ``more_bad`` and ``more_good`` are the changes per month in the number of people told.
+    ``more_bad`` and ``more_good`` are the changes in the number of stories heard a year.
     """
     bad = (
-        _("with “{option}”, {n} more hear of a bad visit")
+        _("with “{option}”, they hear {n} more bad ones")
         if more_bad > 0
-        else _("with “{option}”, {n} fewer hear of a bad visit")
+        else _("with “{option}”, they hear {n} fewer bad ones")
     )
     good = (
-        _("with “{option}”, {n} more hear of a good visit")
+        _("with “{option}”, they hear {n} more good ones")
         if more_good > 0
-        else _("with “{option}”, {n} fewer hear of a good visit")
+        else _("with “{option}”, they hear {n} fewer good ones")
     )
     effects = [
         (card.get_comparison(option, metric).real, abs(change), clause)
@@ -420,7 +410,7 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
         selection,
         lambda option: dict(enumerate((100 * curves[option.name].mean).tolist())),
         lambda option: (
-            f"{curves[option.name].mean[-1]:.0%}"
+            f"{curves[option.name].mean[-1]:.1%}"
             if option is context.baseline or (largest_gap >= 1 and not is_magnified)
             else ""
         ),

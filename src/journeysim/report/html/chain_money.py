@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from journeysim.answer import (
     DAILY_NET_VALUE,
@@ -84,7 +84,7 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
-    sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
+    sentence = _describe_payback(card, selection.named)
     note = join_sentences([*_describe_terminal_value(card, selection.named), *filter(None, [selection.note])])
     return ChainPart(
         "money", _("The money"), sentence, (chart,), series, _plot_parts(card, selection.named), note
@@ -96,7 +96,9 @@ def _plot_parts(card: Scorecard, option: OptionResult) -> BarChart | None:
     parts = split_gain(card, option, NPV)
     if parts is None or not any(parts.heard):
         return None
-    own, heard = format_npv_parts(*parts, card.largest_npv, card.currency)
+    own, heard = format_npv_parts(
+        *parts, card.get_gain_distribution(option).spread, card.largest_npv, card.currency
+    )
     rows = [
         (_("Own visits and programmes, after costs"), parts.own.mean, own),
         (_("Word of mouth (assumed)"), parts.heard.mean, heard),
@@ -134,15 +136,15 @@ def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
     return dict(sorted((int(month), metrics["worth"].mean) for month, metrics in option.by("ahead").items()))
 
 
-def _describe_payback(card: Scorecard, option: OptionResult, gains: Mapping[int, float]) -> str:
+def _describe_payback(card: Scorecard, option: OptionResult) -> str:
     """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
     npv, summary = format_option_npv(card, option), card.get_gain_distribution(option)
     if npv.mean == "0":
         return compose_sentence(describe_no_difference(option))
-    last_behind = max((month for month, gain in gains.items() if gain < 0), default=0)
+    month = option.break_even_month or 1
     if summary.mean < 0:
         finding = _("On average, “{option}” is {amount} behind {baseline} after 3 years")
-    elif last_behind:
+    elif month > 1:
         finding = _("On average, “{option}” breaks even in month {month} and is {amount} ahead after 3 years")
     else:
         finding = _("On average, “{option}” gains from the first month and is {amount} ahead after 3 years")
@@ -153,7 +155,7 @@ def _describe_payback(card: Scorecard, option: OptionResult, gains: Mapping[int,
     )
     amount = f"{npv.mean[1:]} {npv.unit}".rstrip()
     return compose_sentence(
-        finding.format(option=option.name, amount=amount, baseline=card.baseline.name, month=last_behind + 1),
+        finding.format(option=option.name, amount=amount, baseline=card.baseline.name, month=month),
         exception.format(n=count, all=summary.sample_count) if count else "",
     )
 

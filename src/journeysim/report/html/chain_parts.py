@@ -6,7 +6,8 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from journeysim.answer import OptionResult, Recommendation, Scorecard, add_full_stop, format_name_preview
+from journeysim.answer import OptionResult, Scorecard, add_full_stop, format_name_preview
+from journeysim.answer.short.answer import rank_rows
 from journeysim.language import _, translate_name
 from journeysim.report.html.page_charts import BarChart, LineChart, Series
 
@@ -50,18 +51,12 @@ class ChainContext:
     Parameters
     ----------
     card : the figures behind the answer, so that the chain agrees with the first page.
-    advice : the recommendation. Every sentence of the chain follows the option that it discusses.
+        Every sentence of the chain follows the option that the verdict names.
     """
 
-    def __init__(self, card: Scorecard, advice: Recommendation) -> None:
+    def __init__(self, card: Scorecard) -> None:
         self.card, self.baseline = card, card.baseline
-        # Without options to choose from, the answer is about an event, not about its reference cases.
-        events = [
-            each.name
-            for each in card.others
-            if not card.proposals and each.name not in card.contrast_references
-        ]
-        subject = card.get_result(advice.subject or next(iter([*advice.described, *events]), None))
+        subject = card.get_result(rank_rows(card.run).subject)
         self.subject = None if subject is self.baseline else subject
         self._styles = {self.baseline.name: "today"}
         if self.subject is not None:

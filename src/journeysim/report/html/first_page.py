@@ -1,45 +1,40 @@
-"""Content of the report's first page: the recommendation, a picture, the main table and the caveats.
+"""Content of the report's first page: the short answer and a picture.
 
-``first-page.html.j2`` renders the page. Its table and its caveats are those of the terminal's answer.
+``first-page.html.j2`` renders the page. Its verdict, rows and notes are those of the terminal's answer.
 """
 
 from __future__ import annotations
 
-import math
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from journeysim.answer import (
     Finding,
-    HeadlineTable,
     OptionResult,
     Run,
     Scorecard,
     TechnicalNote,
     add_full_stop,
-    build_headline_table,
-    collect_answer_notes,
     decide,
-    describe_adverse_effects,
-    describe_basis,
-    describe_bottlenecks,
     describe_option,
     describe_verdict,
     format_money,
-    recommend_option,
 )
-from journeysim.answer.recommendation import Recommendation, describe_changes
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.recommendation import describe_changes
+from journeysim.answer.short.answer import ShortAnswer, build_short_answer
+from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.settings import name_setting
 from journeysim.language import _, capitalise, join_sentences, translate_name
-from journeysim.metric_table import METRICS
+from journeysim.report.figures.chain import draw_chain
+from journeysim.report.figures.chain_content import build_chain_content, has_chain
+from journeysim.report.html.journey_picture import encode_svg
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
-from journeysim.report.html.result_picture import ResultPicture, build_result_picture, format_title
+from journeysim.report.html.result_picture import ResultPicture, build_result_picture
+from journeysim.report.sheet import quiet_style
 from journeysim.roster.tables import WallRoster, build_wall_roster
 from journeysim.text_tables import DataTable, measure_display_width
 
-MAX_OPTIONS = 3
-"""Number of options besides the baseline that fit on the first page. Later pages list all options."""
 _MAX_CHANGES = 3
 """Number of an option's changes that the first page describes."""
 _MAX_HEADLINE_WIDTH = 110
@@ -63,16 +58,15 @@ class FirstPage:
     # The recommendation and its reasons.
     headline: str
     lead: tuple[str, ...]
-    picture: ResultPicture | None
-    table: DataTable  # the main table's rows for the baseline and the ``options``
-    level_count: int  # its first columns hold levels, and the others differences from the baseline
-    options: tuple[OptionSummary, ...]  # the recommended option first
-    notes: tuple[tuple[str, tuple[str, ...]], ...]  # headings, each with its sentences
+    chain: str  # the chain picture as a data URI; empty if the run has none
+    picture: ResultPicture | None  # compares the options; with a chain, it moves to a later page
+    table: DataTable  # from `ShortAnswer.tabulate`
+    options: tuple[OptionSummary, ...]  # the one that the verdict names first
+    notes: tuple[str, ...]
     # The remaining fields are for the appendix.
     roster: WallRoster | None
-    full_answer: str  # the recommendation with its technical notes; empty if it has none
-    lines: tuple[str, ...]  # YAML that ``full_answer`` refers to
-    technical_notes: tuple[str, ...]
+    remarks: dict[str, list[str]]  # all that the short answer leaves out, by heading
+    lines: tuple[str, ...]  # YAML that the remarks refer to
 
 
 def build_first_page(run: Run) -> FirstPage:
@@ -83,40 +77,37 @@ def build_first_page(run: Run) -> FirstPage:
     run : a finished run.
     """
     journey = run.scenario.baseline_option.journey
-    advice, card = recommend_option(run, "page"), Scorecard(run)
-    findings = _select_findings(advice.sentences)
-    headline, lead = _compose_headline(run, advice.option, findings)
+    answer, card, decision = build_short_answer(run, "page"), get_scorecard(run), decide(run)
+    lead, remarks = _select_findings(answer.verdict), dict(list_remarks(run, "page"))
+    if lead != answer.verdict:  # the answer of a search
+        remarks = {_("Reasons"): [join_sentences(answer.verdict)]} | remarks
     if run.scenario.name == journey.name and run.scenario.description:
         lead = (translate_name(run.scenario.description), *lead)  # generated scenario: names the bottleneck
-    basis = (*collect_answer_notes(run), *describe_basis(run, advice.option, "page"))
-    worse = describe_adverse_effects(run, advice.option)
-    if advice.option is not None and not worse:
-        worse = (add_full_stop(_("nobody, to any noticeable extent")),)
-    notes = (
-        (_("Bottlenecks"), describe_bottlenecks(run)),
-        (_("Worse off"), worse),
-        (_("Before you decide"), _select_findings(basis)),
-    )
-    table, metric = build_headline_table(run), advice.metric or card.default_metric
-    shown = _select_options(card, table, advice, metric)
+    shown = [*filter(None, map(card.get_result, answer.shown))]
     # An external event can dwarf the options that are open to choice.
     drawn = [option for option in shown if option in card.proposals] or shown
+    chain, metric = _render_chain(run), decision.metric or card.default_metric
+    is_compared = len(shown) > 1 or not chain
     return FirstPage(
         origin=" · ".join(dict.fromkeys(map(translate_name, (journey.name, run.scenario.name)))),
-        headline=headline,
+        headline=_compose_headline(run, decision.option),
         lead=lead,
-        picture=build_result_picture(card, table, [card.baseline, *drawn], metric),
-        table=_shorten_table(card, table, shown),
-        level_count=sum(not column.is_change for column in table.columns),
+        chain=chain,
+        picture=build_result_picture(card, answer.rows, [card.baseline, *drawn], metric)
+        if is_compared
+        else None,
+        table=_tabulate(card, answer),
         options=tuple(_summarise_option(run, card, option) for option in shown),
-        roster=build_wall_roster(run, advice.option),
-        notes=tuple(
-            (heading, tuple(map(capitalise, sentences))) for heading, sentences in notes if sentences
-        ),
-        full_answer="" if findings == advice.sentences else join_sentences(advice.sentences),
-        lines=advice.lines,
-        technical_notes=tuple(capitalise(line) for line in basis if isinstance(line, TechnicalNote)),
+        notes=_select_findings(answer.notes),
+        roster=build_wall_roster(run, decision.option),
+        remarks=remarks,
+        lines=answer.lines,
     )
+
+
+def _render_chain(run: Run) -> str:
+    with quiet_style():
+        return encode_svg(draw_chain(build_chain_content(run), has_title=False)) if has_chain(run) else ""
 
 
 def _select_findings(sentences: Iterable[str]) -> tuple[str, ...]:
@@ -125,36 +116,14 @@ def _select_findings(sentences: Iterable[str]) -> tuple[str, ...]:
     return tuple(filter(None, findings))
 
 
-def _select_options(
-    card: Scorecard, table: HeadlineTable, advice: Recommendation, metric: str
-) -> list[OptionResult]:
-    """Return the options that fit on the page: those that the answer weighs, and then the best others."""
-
-    def rank(option: OptionResult) -> tuple[bool | float, ...]:
-        gain = METRICS[metric].direction * card.get_comparison(option, metric).difference.difference
-        return (
-            option.name != advice.subject,
-            option.name not in table.required,
-            option not in card.proposals,
-            option.name in card.exclusions,
-            math.inf if math.isnan(gain) else -gain,
-        )
-
-    return sorted(card.others, key=rank)[:MAX_OPTIONS]
-
-
-def _shorten_table(card: Scorecard, table: HeadlineTable, shown: list[OptionResult]) -> DataTable:
-    """Return the main table's rows for the baseline and some options, with the columns of levels first."""
-    table = replace(table, columns=tuple(sorted(table.columns, key=lambda column: column.is_change)))
-    rows = dict(zip(table.options, table.rows, strict=True))
-    notes = [add_full_stop(_("; ").join(table.legend))] if table.legend else []
-    if card.uses_npv and shown:
+def _tabulate(card: Scorecard, answer: ShortAnswer) -> DataTable:
+    table = answer.tabulate(answer.shown)
+    notes = [*table.notes]
+    if card.uses_npv and answer.shown:
         notes.append(describe_discounting(card))
-    if left_out := len(card.others) - len(shown):
+    if left_out := len(answer.options) - len(answer.shown):
         notes.append(_("More changes on the next pages: {n}.").format(n=left_out))
-    head = ("", *(format_title(column, card.currency) for column in table.columns))
-    kept = tuple(rows[option.name] for option in (card.baseline, *shown))
-    return DataTable(_("Results"), head, kept, (join_sentences(notes),) if notes else ())
+    return replace(table, notes=(join_sentences(notes),))
 
 
 def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> OptionSummary:
@@ -177,19 +146,9 @@ def _is_vague(change: Finding) -> bool:
     return path is not None and (change.kind != "setting" or name_setting(path) == path)
 
 
-def _compose_headline(
-    run: Run, option: str | None, sentences: tuple[str, ...]
-) -> tuple[str, tuple[str, ...]]:
-    """Return the verdict as a headline, and the sentences without the words of that headline."""
-    (answer, *reasons), headline = sentences or ("",), describe_verdict(run)
-    if not headline:
-        return translate_name(run.scenario.name), sentences
-    described = describe_option(run, option)
-    # Some languages put names in quotation marks.
-    opening = re.match(rf"“?{re.escape(described or headline)}”?([:：]?)\s*", answer)
+def _compose_headline(run: Run, option: str | None) -> str:
+    """Return the verdict in a few words or, if there is nothing to choose, the scenario's name."""
+    headline = describe_verdict(run)
     if option and measure_display_width(headline) > _MAX_HEADLINE_WIDTH:
-        headline = headline.replace(described, translate_name(option))
-    if opening is None:
-        return headline, sentences
-    rest = answer[opening.end() :]
-    return headline, (capitalise(rest) if opening[1] else _("It {does}").format(does=rest), *reasons)
+        return headline.replace(describe_option(run, option), translate_name(option))
+    return headline or translate_name(run.scenario.name)

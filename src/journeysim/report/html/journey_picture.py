@@ -60,7 +60,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
     warning = "".join(describe_replay(run))
     return JourneyPicture(
         sentence=sentence,
-        pages=tuple((_encode_figure(paint_drawing(each)), alts[n > 0]) for n, each in enumerate(sheets)),
+        pages=tuple((encode_svg(paint_drawing(each)), alts[n > 0]) for n, each in enumerate(sheets)),
         steps=table,
         basis=tuple(note for note in content.notes if note != warning),
         warning=warning,
@@ -92,7 +92,7 @@ def _tabulate_steps(content: SlideContent) -> DataTable:
     return DataTable(content.context, head, rows, (capitalise(content.money),) if content.money else ())
 
 
-def _encode_figure(figure: Figure) -> str:
+def encode_svg(figure: Figure) -> str:
     """Convert a figure to an SVG data URI, leaving out the date so that output is reproducible."""
     buffer = io.BytesIO()
     figure.savefig(buffer, format="svg", metadata={"Date": None, "Creator": None})

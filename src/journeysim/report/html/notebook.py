@@ -11,7 +11,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
 from functools import singledispatch
-from html import escape, unescape
+from html import escape
 from io import BytesIO
 from itertools import groupby
 from typing import Any
@@ -22,12 +22,9 @@ from journeysim.answer import (
     Run,
     VariantComparison,
     add_full_stop,
-    build_headline_table,
-    choose_answer_heading,
-    describe_main_effects,
     describe_sampling,
-    recommend_option,
 )
+from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
 from journeysim.answer.tables.details import build_changes_tables, build_comparison_table, list_remarks
 from journeysim.answer.tables.summaries import drop_repeated_notes
@@ -90,21 +87,22 @@ def notebook_html(shown: Any) -> str:
 def _render_run(run: Run) -> str:
     """Render the results of a simulation run as HTML for a notebook.
 
-    The HTML shows what ``--details`` prints, and a sentence on each option that the answer omits.
+    The HTML shows the short answer, and folded below it what ``--details`` prints.
     """
     with use_language(run.scenario.spoken()):
-        answer = "".join(_render_answer(run))
-        tables = [build_comparison_table(run), *build_changes_tables(run)]
-        names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
+        answer = build_short_answer(run, "page")
+        table, lines = answer.tabulate(answer.shown), "\n".join(answer.lines)
+        hidden = len(answer.options) - len(answer.shown)
+        more = _("Details, and all {n} options").format(n=len(answer.options)) if hidden else _("Details")
         return _render_block(
             _render_title(translate_name(run.scenario.name)),
             _render_paragraph(" ".join(translate_name(run.scenario.description).split())),
-            answer,
-            _render_paragraph(add_full_stop(describe_sampling(run))),
-            *(map(_render_paragraph, run.stop.lines()) if run.stop is not None else ()),
-            *map(_render_data_table, drop_repeated_notes(tables, unescape(answer))),
+            _render_paragraph(join_sentences(answer.verdict)),
+            _render_table("", table.head, table.rows, text_columns=2),
+            *map(_render_paragraph, (*answer.notes, *table.notes)),
+            f"<pre>{escape(lines)}</pre>" if lines else "",
             *(_render_paragraph(f"note: {note}") for note in run.notes),
-            _render_paragraph(names),
+            f"<details><summary>{escape(more)}</summary>{''.join(_render_details(run))}</details>",
         )
 
 
@@ -124,25 +122,19 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
     )
 
 
-def _render_answer(run: Run) -> list[str]:
-    """Render the recommendation and its table as HTML, followed by its caveats and the options' effects."""
-    advice, table = recommend_option(run, "page"), build_headline_table(run)
-    sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
-    labelled = _("{option}: {effect}")
+def _render_details(run: Run) -> list[str]:
+    """Render all remarks on the answer, and the tables of differences and of changes."""
+    remarks = [
+        _("{option}: {effect}").format(option=label, effect=join_sentences(sentences))
+        for label, sentences in list_remarks(run, "page")
+    ]
+    tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], " ".join(remarks))
+    sampling = [add_full_stop(describe_sampling(run)), *(() if run.stop is None else run.stop.lines())]
+    names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
     return [
-        _render_paragraph(labelled.format(option=choose_answer_heading(run), effect=sentences)),
-        f"<pre>{escape(lines)}</pre>" if lines else "",
-        _render_table("", table.head, table.rows),
-        *(
-            _render_paragraph(labelled.format(option=label, effect=join_sentences(remarks)))
-            for label, remarks in list_remarks(run, advice.option)
-            if remarks
-        ),
-        *(
-            _render_paragraph(text)
-            for option, text in describe_main_effects(run).items()
-            if option not in (advice.subject, *advice.described) and text not in sentences
-        ),
+        *map(_render_paragraph, (*remarks, *sampling)),
+        *map(_render_data_table, tables),
+        _render_paragraph(names),
     ]
 
 
@@ -288,8 +280,8 @@ def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
     # Keep a number and its interval on one line. Headings can wrap.
     cell_styles = {_LEFT_STYLE: _LEFT_STYLE, _RIGHT_STYLE: f"{_RIGHT_STYLE};white-space:nowrap"}
     first, *others = [
-        f'style="{cell_styles[style]}">{escape(" ".join(text.split()))}'
+        f'style="{cell_styles[style]}">{"&emsp;" * (text[:1] == " " and style == _LEFT_STYLE)}'
+        + escape(" ".join(text.split()))
         for text, style in zip(row, styles, strict=True)
     ]
-    first = first.replace('">', '">&emsp;', 1) if row[0].startswith(" ") else first
     return f'<th scope="row" {first}</th>' + "".join(f"<td {cell}</td>" for cell in others)

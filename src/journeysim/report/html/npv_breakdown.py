@@ -53,7 +53,8 @@ def explain_npv(card: Scorecard, option: OptionResult) -> str:
     factor, _decimals, unit = choose_npv_scale(card)
     # Rounding both amounts like the NPV makes the printed numbers add up.
     decimals = len(format_npv(card, option).mean.partition(".")[2])
-    shown_cost, shown_npv = round(cost * factor, decimals), round(npv * factor, decimals)
+    rounded = card.get_gain_distribution(option).spread.round_to_precision().mean
+    shown_cost, shown_npv = round(cost * factor, decimals), round(rounded * factor, decimals)
     # A programme's cost is stored as an annual mean, so its discounting is approximate.
     period = _("Over 3 years, roughly") if get_programme_cost(option) else _("Over 3 years")
     amounts = _("{period}: income {income}, costs {costs}.").format(

@@ -13,7 +13,6 @@ from typing import cast
 from journeysim.answer import (
     Comparison,
     Run,
-    Scorecard,
     VariantComparison,
     build_case_tables,
     build_contrasts_table,
@@ -28,9 +27,9 @@ from journeysim.answer import (
     describe_main_effects,
     describe_main_results,
     describe_sampling,
-    recommend_option,
     select_headline_columns,
 )
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.files import write_atomically
 from journeysim.language import (
@@ -110,11 +109,11 @@ def _render_run_report(run: Run) -> str:
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
     answers, picture = describe_main_effects(run), render_journey_picture(run)
-    scenario_yaml = to_yaml(dict(scenario.settings))
+    scenario_yaml, first_page = to_yaml(dict(scenario.settings)), build_first_page(run)
     page = load_template("report/html/report.html.j2").render(
         _=_,
         language=get_language(),
-        first_page=build_first_page(run),
+        first_page=first_page,
         title=translate_name(scenario.name),
         question=" ".join(translate_name(question).split()),
         days=days[0] if len(days) == 1 else _("{low} to {high}").format(low=days[0], high=days[-1]),
@@ -137,7 +136,7 @@ def _render_run_report(run: Run) -> str:
         funnels=build_funnels(run, listed),
         funnel_note=describe_funnel(),
         journey=picture,
-        chain_parts=build_chain(Scorecard(run), recommend_option(run, "page")),
+        chain_parts=build_chain(get_scorecard(run), has_picture=bool(first_page.chain)),
         compared_options=tabulate_compared_options(scenario, [option.name for option in listed])
         if has_comparison
         else None,

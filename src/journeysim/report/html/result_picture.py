@@ -1,6 +1,6 @@
 """The picture on the report's first page: the results that change most, with a row for each option.
 
-Its panels are columns of the answer's main table. Positions are percentages of a panel's width.
+Its panels are rows of the answer's table. Positions are percentages of a panel's width.
 """
 
 from __future__ import annotations
@@ -12,23 +12,24 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.answer import (
-    EffectSize,
-    HeadlineColumn,
-    HeadlineTable,
+    DAILY_NET_VALUE,
     OptionResult,
     Scorecard,
     add_full_stop,
     describe_payoff,
-    format_currency,
     format_range_heading,
 )
-from journeysim.language import _, get_language, join_sentences, translate_name
+from journeysim.answer.estimates.workloads import STAFF_MINUTES
+from journeysim.answer.short.measures import STAFF_HOURS
+from journeysim.answer.short.table import AnswerRow
+from journeysim.language import _, join_sentences, translate_name
 from journeysim.report.figures.options import DOT_NOTE, compute_dot_diameter, compute_swarm_offsets
 from journeysim.report.html.page_charts import Tone, make_scale
 
 _MAX_PANELS = 3
 _DOT_DIAMETER_PX, _DOTS_HEIGHT_PX, _DOTS_WIDTH_PX = 7, 24, 200
 """The width is that of a narrow panel, in which the dots must not overlap."""
+_DECIDING_ROWS = {STAFF_MINUTES: STAFF_HOURS, DAILY_NET_VALUE: "net_gain_per_year"}
 _TONES: dict[str, Tone] = {"better": "good", "worse": "bad"}
 
 
@@ -78,29 +79,26 @@ class ResultPicture:
 
 
 def build_result_picture(
-    card: Scorecard, table: HeadlineTable, options: Sequence[OptionResult], metric: str
+    card: Scorecard, rows: Sequence[AnswerRow], options: Sequence[OptionResult], metric: str
 ) -> ResultPicture | None:
-    """Draw the deciding ``metric``, and other columns of the table that change, for some options.
+    """Draw the deciding ``metric``, and other rows of the table that change, for some options.
 
     The result is None if there is nothing to compare.
     """
-
-    def is_deciding(column: HeadlineColumn) -> bool:
-        return (column.key or column).metric == metric
-
-    results = [column for column in table.columns if column.key or column.metric]
-    changed = [each for each in results if is_deciding(each) or each.size >= EffectSize.SMALL]
+    deciding = [row for row in rows if row.key.metric == _DECIDING_ROWS.get(metric, metric)][:1]
+    changed = [row for row in rows if any(row.cells[each.name].judgement in _TONES for each in options)]
+    by_link: dict[str, AnswerRow] = {}
+    for row in (*deciding, *changed) or rows[:1]:
+        by_link.setdefault(row.link, row)
     # The dots of a market need the room of two panels.
-    columns = sorted(changed or results[:1], key=lambda column: not is_deciding(column))
-    columns = columns[: _MAX_PANELS - card.has_market]
-    if len(options) < 2 or not columns:
+    drawn = [*by_link.values()][: _MAX_PANELS - card.has_market]
+    if len(options) < 2 or not drawn:
         return None
-    rows = [(option, table.options.index(option.name)) for option in options]
     panels = tuple(
-        _plot_gains(card, column, rows)
-        if column.key and column.key.of_all and column.key.metric == card.market_metric
-        else _plot_bars(card, column, rows, with_intervals=column is columns[0])
-        for column in columns
+        _plot_gains(card, row, options)
+        if row.key.of_all and row.key.metric == card.market_metric
+        else _plot_bars(row, options, with_intervals=row is drawn[0])
+        for row in drawn
     )
     notes = []
     if any(panel.has_dots for panel in panels):
@@ -114,34 +112,22 @@ def build_result_picture(
     return ResultPicture(tuple(translate_name(each.name) for each in options), panels, join_sentences(notes))
 
 
-def format_title(column: HeadlineColumn, currency: str) -> str:
-    """Return a column's heading on one line, with a comma before a unit of money, a need or days."""
-    title, *lines = (column.text_heading or column.heading).split("\n")
-    unit, gap = format_currency(currency), "" if get_language() == "zh" else " "
-    label = lines[-1] if column.key and not column.key.of_all else None
-    for line in filter(None, lines):
-        is_apart = line == label or (unit and line.endswith(unit))
-        title = _("{name}, {detail}").format(name=title, detail=line) if is_apart else title + gap + line
-    return title
+def _find_interval(row: AnswerRow, option: OptionResult) -> tuple[float, ...]:
+    """Return the likely range of a bar's end, if the row is a stored metric whose difference varies."""
+    cell, comparison = row.cells[option.name], option.comparisons.get(row.key)
+    if comparison is None or not cell.judgement or not comparison.difference.low < comparison.difference.high:
+        return ()
+    factor, change = cell.value / (option.estimates[row.key].mean or 1.0), comparison.difference
+    ends = [cell.value + (end - change.difference) * factor for end in (change.low, change.high)]
+    return tuple(np.clip(ends, 0, 100 if "%" in cell.text else None).tolist())
 
 
-def _plot_bars(
-    card: Scorecard, column: HeadlineColumn, rows: Sequence[tuple[OptionResult, int]], *, with_intervals: bool
-) -> Panel:
+def _plot_bars(row: AnswerRow, options: Sequence[OptionResult], *, with_intervals: bool) -> Panel:
     """Return a bar for each option's level or difference, coloured by whether it is better or worse."""
     bars: list[tuple[str, Tone, float, tuple[float, ...]]] = []
-    for option, row in rows:
-        is_reference = column.is_change and option is card.baseline
-        value, tone, ends = math.nan if is_reference else column.numbers[row], None, []
-        if (key := column.key) is not None:
-            effect = card.get_effect(option, key.metric, key.scope, key.name)
-            tone = _TONES.get(effect.judgement)
-            if with_intervals and effect.size and effect.low < effect.high and not math.isnan(value):
-                change = effect.after - effect.before
-                ends = [value + (end - change) * effect.display.factor for end in (effect.low, effect.high)]
-                if effect.display.is_share and not column.is_change:
-                    ends = np.clip(ends, 0, 100).tolist()
-        bars.append(("" if is_reference else column.texts[row], tone or "neutral", value, tuple(ends)))
+    for option in options:
+        cell, ends = row.cells[option.name], _find_interval(row, option) if with_intervals else ()
+        bars.append((cell.text, _TONES.get(cell.judgement, "neutral"), cell.value, ends))
     numbers = [0.0, *(each for _text, _tone, value, ends in bars for each in (value, *ends))]
     x = make_scale(float(np.nanmin(numbers)), float(np.nanmax(numbers)))
     marks = tuple(
@@ -153,21 +139,21 @@ def _plot_bars(
         )
         for text, tone, value, ends in bars
     )
-    return Panel(format_title(column, card.currency), marks, x(0.0))
+    return Panel(row.label, marks, x(0.0))
 
 
-def _plot_gains(card: Scorecard, column: HeadlineColumn, rows: Sequence[tuple[OptionResult, int]]) -> Panel:
+def _plot_gains(card: Scorecard, row: AnswerRow, options: Sequence[OptionResult]) -> Panel:
     """Return a dot for each option's gain in each replication of a market."""
     gains = {
         option.name: card.get_gain_distribution(option)
-        for option, _row in rows
+        for option in options
         if option is not card.baseline and (option.name not in card.exclusions or card.has_npv(option))
     }
     numbers = [0.0, *(gain for each in gains.values() for gain in each.gains.tolist())]
     x, marks = make_scale(min(numbers), max(numbers)), []
-    for option, row in rows:
+    for option in options:
         if (summary := gains.get(option.name)) is None:
-            marks.append(Mark("" if option is card.baseline else column.texts[row]))
+            marks.append(Mark(row.cells[option.name].text))
             continue
         places = np.array([*map(x, summary.gains.tolist())])
         diameter = compute_dot_diameter(summary.sample_count, _DOT_DIAMETER_PX)
@@ -181,5 +167,5 @@ def _plot_gains(card: Scorecard, column: HeadlineColumn, rows: Sequence[tuple[Op
         wins = _("better in {n} of {all}").format(n=summary.win_count, all=summary.sample_count)
         verdict = _("; ").join(filter(None, (describe_payoff(card.run, option.name), wins)))
         low, high = map(x, summary.range)
-        marks.append(Mark(column.texts[row], span=(low, high), dots=dots, verdict=verdict))
-    return Panel(format_title(column, card.currency), tuple(marks), x(0.0))
+        marks.append(Mark(row.cells[option.name].text, span=(low, high), dots=dots, verdict=verdict))
+    return Panel(row.label, tuple(marks), x(0.0))

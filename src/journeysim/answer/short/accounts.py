@@ -1,0 +1,81 @@
+"""What an option costs and earns, compared with the baseline, and rounded to match its precision."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+from journeysim.answer.decision.staff_time import FreedTime, find_freed_time
+from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
+from journeysim.answer.estimates.comparison import OUTCOME_VALUE
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import COMPLAINT_COST, Scorecard
+from journeysim.answer.estimates.uncertainty import Spread
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
+
+_MIN_COST_SHARE = 0.01
+"""Unless a price causes it, a change in the running costs below this share is a few minutes of overtime."""
+
+
+@dataclass(frozen=True)
+class Account:
+    """The money of one option. Amounts that may be random variation are 0."""
+
+    running_cost: float  # a year; negative for a saving
+    one_off_cost: float
+    is_cost_missing: bool  # whether it is a proposal on which the user has put no price
+    income: float  # the change in the value of outcomes, a year
+    freed: FreedTime | None
+    npv: Spread | None
+    lifetime_npv: float | None  # the NPV with the lifetime value of the customers gained or lost
+    break_even_month: int | None  # None unless the option starts behind and ends ahead
+
+    @property
+    def net_gain(self) -> float:
+        """The income minus the running cost, a year."""
+        return round_amount(self.income - self.running_cost)
+
+
+def round_amount(amount: float, width: float = 0.0) -> float:
+    """Round an amount to three digits, or to fewer if its confidence interval is this wide."""
+    half = width / 2 if width > 0 else 0.0
+    return Spread(amount, amount - half, amount + half).round_to_precision().mean
+
+
+def build_account(card: Scorecard, option: OptionResult) -> Account:
+    """Return the costs and gains of an option."""
+    cost = card.compute_extra_cost(option)
+    is_entered = card.is_cost_entered(option) or card.changes_cost_per_complaint(option)
+    if not is_entered and abs(cost) < _MIN_COST_SHARE * card.compute_total_cost(card.baseline):
+        cost = 0.0
+    cost *= card.periods_per_year
+    if card.changes_cost_per_complaint(option):
+        cost -= card.get_effect(option, COMPLAINT_COST).gain
+    npv, lifetime_npv, month = None, None, option.break_even_month
+    if card.uses_npv and card.has_npv(option):
+        npv = card.get_gain_distribution(option).spread.round_to_precision()
+        if NPV_WITH_TERMINAL_VALUE in option.metrics:
+            total = card.get_gain_distribution(option, NPV_WITH_TERMINAL_VALUE)
+            lifetime_npv = total.spread.round_to_precision().mean
+    is_investment = npv is not None and max(cost, card.compute_one_off_cost(option)) > 0
+    return Account(
+        round_amount(cost),
+        card.compute_one_off_cost(option),
+        option in card.proposals and not is_entered and not cost,
+        _compute_income(card, option),
+        find_freed_time(card, option),
+        npv,
+        lifetime_npv,
+        month if is_investment and month != 1 else None,
+    )
+
+
+def _compute_income(card: Scorecard, option: OptionResult) -> float:
+    value, days = (
+        card.get_effect(option, OUTCOME_VALUE),
+        count_open_days_per_year(card.run.scenario.baseline_option),
+    )
+    if math.isnan(value.before) and not math.isnan(value.after):  # only the option has outcomes
+        estimate = option.metrics[OUTCOME_VALUE]
+        return round_amount(value.after * days, (estimate.high - estimate.low) * days)
+    return round_amount(value.gain * days, (value.high - value.low) * days) if value.is_significant else 0.0

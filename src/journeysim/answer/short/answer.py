@@ -1,0 +1,100 @@
+"""The short answer to a run, assembled from its parts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from journeysim.answer.decision.decide import decide, read_saved_answers
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.estimates.compared_run import ComparedRun
+from journeysim.answer.estimates.comparison import OutputMedium
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.short.measures import LINKS
+from journeysim.answer.short.notes import write_footer, write_notes
+from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.short.table import AnswerRow, build_table
+from journeysim.answer.short.verdict import write_verdict
+from journeysim.answer.wording.figures import UNCERTAIN_MARK
+from journeysim.answer.wording.sentences import TechnicalNote
+from journeysim.language import _, get_language, join_sentences, translate_name
+from journeysim.text_tables import DataTable
+
+
+@dataclass(frozen=True)
+class ShortAnswer:
+    """The verdict of a run with its table, notes and footer, in one language."""
+
+    verdict: tuple[str, ...]  # one or two sentences, unless a search gave its own answer
+    baseline: str
+    options: tuple[str, ...]  # all options besides the baseline, in the order of the scenario
+    shown: tuple[str, ...]  # the few that have a column, the one that the verdict names first
+    rows: tuple[AnswerRow, ...]
+    notes: tuple[str, ...]
+    footer: tuple[str, ...]
+    lines: tuple[str, ...]  # YAML to copy
+
+    def list_columns(self, options: Iterable[str]) -> list[str]:
+        """Return the baseline, followed by some options in the order of the scenario."""
+        return [self.baseline, *sorted(options, key=self.options.index)]
+
+    def tabulate(self, options: Iterable[str]) -> DataTable:
+        """Return the table for some options, with the footer as its note.
+
+        A row begins with the heading of its link, unless the row above has the same, and with its label.
+        """
+        columns, rows, previous = self.list_columns(options), [], ""
+        for row in self.rows:
+            heading, previous = "" if row.link == previous else _(LINKS[row.link]), row.link
+            rows.append((heading, row.label, *(row.cells[name].text for name in columns)))
+        legend = map(add_full_stop, explain_marks([text for row in rows for text in row[2:]]))
+        head = ("", "", *map(translate_name, columns))
+        return DataTable(_("Results"), head, rows, (join_sentences([*self.footer, *legend]),))
+
+
+def explain_marks(cells: Sequence[str]) -> tuple[str, ...]:
+    """Explain the marks that occur in some cells, without full stops."""
+    entries = (
+        (_('"rising" means that a team is overloaded'), _("rising") in cells),
+        (
+            _('"?" marks a difference that may be chance'),
+            any(text.endswith(UNCERTAIN_MARK) for text in cells),
+        ),
+    )
+    return tuple(text for text, occurs in entries if occurs)
+
+
+def rank_rows(run: ComparedRun) -> Ranking:
+    """Return the ranking of a run's options and rows, which is made once and kept with the run."""
+    ranking: Ranking | None = vars(run).get("_ranking")
+    if ranking is None or ranking.decision is not decide(run):
+        ranking = vars(run)["_ranking"] = Ranking(get_scorecard(run), decide(run))
+    return ranking
+
+
+def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> ShortAnswer:
+    """Return the short answer in the current language. ``reader`` decides whether hints name flags."""
+    ranking = rank_rows(run)
+    card, rows = ranking.card, build_table(ranking)
+    return ShortAnswer(
+        verdict=_load_saved_sentences(run) or write_verdict(ranking),
+        baseline=card.baseline.name,
+        options=tuple(option.name for option in card.others),
+        shown=tuple(option.name for option in ranking.options),
+        rows=rows,
+        notes=write_notes(ranking, rows, reader),
+        footer=write_footer(ranking),
+        lines=card.suggest_outcome_yaml()
+        if Finding.of("define_outcomes") in ranking.decision.reasons
+        else (),
+    )
+
+
+def _load_saved_sentences(run: ComparedRun) -> tuple[str, ...]:
+    answer = read_saved_answers(run).get(get_language(), {})
+    findings = answer.get("findings", {})  # earlier versions saved none
+    return tuple(
+        TechnicalNote(text, findings[text]) if text in findings else text
+        for text in answer.get("sentences", ())
+    )

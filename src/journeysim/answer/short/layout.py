@@ -1,0 +1,130 @@
+"""The short answer as plain text that fits on one screen."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import product, zip_longest
+
+from rich.cells import cell_len, set_cell_size
+
+from journeysim.answer.short.answer import ShortAnswer
+from journeysim.answer.wording.figures import UNCERTAIN_MARK
+from journeysim.language import _, join_sentences, translate_plural
+from journeysim.text_tables import COLUMN_GAP, DEFAULT_WIDTH, DataTable, truncate, wrap_text
+
+MAX_LINES = 32
+_MIN_LABEL_WIDTH, _MAX_HEADING_LINES = 26, 3
+_HEADING_WIDTHS = (24, 18, 14, 11)
+
+
+def lay_out_answer(
+    answer: ShortAnswer, hint: str, width: int = DEFAULT_WIDTH, room: int = MAX_LINES
+) -> list[str]:
+    """Return the lines of an answer, with as many options and notes as fit into ``room`` lines.
+
+    ``hint`` says where to find the rest. The room is judged at the usual width, so that a narrow terminal
+    loses no note, and it does not include any YAML to copy.
+    """
+    counts = range(len(answer.shown), min(len(answer.shown), 1) - 1, -1)
+    legible = [count for count in counts if _is_legible(answer.tabulate(answer.shown[:count]), width)]
+    for count, notes, gap in product(legible or counts[-1:], (answer.notes, answer.notes[:2]), ([""], [])):
+        lines, usual = (_lay_out(answer, count, notes, hint, each, gap) for each in (width, DEFAULT_WIDTH))
+        if len(usual) <= room:
+            break
+    return [*lines, *_format_yaml(answer)]
+
+
+def lay_out_in_full(answer: ShortAnswer, width: int) -> list[str]:
+    """Return the verdict and the table of all options, which continues in further blocks if necessary."""
+    lines, rest = wrap_text(join_sentences(answer.verdict), "", width), answer.options
+    while True:
+        count = 1
+        while count < len(rest) and _is_legible(answer.tabulate(rest[: count + 1]), width):
+            count += 1
+        lines += ["", *_format_table(answer.tabulate(rest[:count]), width)]
+        if not (rest := rest[count:]):
+            footer = answer.tabulate(answer.options).notes[0]
+            return [*lines, *wrap_text(footer, "", width), *_format_yaml(answer)]
+
+
+def _format_yaml(answer: ShortAnswer) -> list[str]:
+    """Return any suggested YAML, neither wrapped nor indented, so that it can be copied."""
+    return ["", _("Define the outcomes in the map with lines like these:"), *answer.lines] * bool(
+        answer.lines
+    )
+
+
+def _lay_out(
+    answer: ShortAnswer, count: int, notes: Sequence[str], hint: str, width: int, gap: list[str]
+) -> list[str]:
+    table, hidden = answer.tabulate(answer.shown[:count]), len(answer.options) - count
+    if hint and hidden:
+        more = translate_plural("For {n} more option, {hint}.", "For {n} more options, {hint}.", hidden)
+    else:
+        more = hint and _("For more, {hint}.")
+    footer = join_sentences([*table.notes, more.format(n=hidden, hint=hint)])
+    return [
+        *wrap_text(join_sentences(answer.verdict), "", width),
+        *gap,
+        *_format_table(table, width),
+        *gap,
+        *(line for note in notes for line in wrap_text(f"! {note}", "  ", width)),
+        *wrap_text(footer, "", width),
+    ]
+
+
+def _wrap_heading(name: str, width: int) -> list[str]:
+    """Wrap an option's name, cutting it in the middle if need be, because names often differ at the end."""
+    longest_word = max((len(word) for word in name.split() if word.isascii()), default=0)
+    lines = wrap_text(name, "", max(width, min(longest_word, 2 * _HEADING_WIDTHS[0])))
+    if len(lines) > _MAX_HEADING_LINES:
+        lines[1:-1] = [truncate(f"{lines[1]}…", width)]
+    return lines
+
+
+def _format_columns(table: DataTable, heading_width: int) -> tuple[list[str], list[str]]:
+    """Return the headings and the figures as lines of right-aligned columns."""
+    columns = []
+    for at, name in [*enumerate(table.head)][2:]:
+        cells = [row[at] for row in table.rows]
+        texts = [*_wrap_heading(name, max([heading_width, *map(cell_len, cells)])), *cells]
+        # The mark hangs to the right, so that the digits stay aligned.
+        texts = [text if text.endswith(UNCERTAIN_MARK) else f"{text} " for text in texts]
+        size = max(map(cell_len, texts)) + COLUMN_GAP - 1
+        columns.append([" " * (size - cell_len(text)) + text for text in reversed(texts)])
+    lines = [
+        "".join(text or " " * cell_len(column[0]) for text, column in zip(texts, columns, strict=True))
+        for texts in zip_longest(*columns)
+    ][::-1]
+    height = len(lines) - len(table.rows)
+    return lines[:height], lines[height:]
+
+
+def _is_legible(table: DataTable, width: int) -> bool:
+    heading, _figures = _format_columns(table, _HEADING_WIDTHS[-1])
+    return width - cell_len(heading[0]) > _MIN_LABEL_WIDTH
+
+
+def _format_table(table: DataTable, width: int) -> list[str]:
+    """Return the shortest layout. The links' headings are worth three lines, and uncut names more."""
+    layouts = []
+    link_width = max((cell_len(row[0]) for row in table.rows), default=0) + COLUMN_GAP
+    for indent, heading_width in product((link_width, 0), _HEADING_WIDTHS):
+        heading, figures = _format_columns(table, heading_width)
+        free = width - indent - cell_len(heading[0]) - 1
+        lines = [*_add_labels(table, heading, figures, indent, max(free, _MIN_LABEL_WIDTH))]
+        cost = len(lines) + 3 * (not indent) + 4 * "".join(heading).count("…")
+        layouts.append((max(_MIN_LABEL_WIDTH - free, 0), cost, lines))
+    return min(layouts, key=lambda layout: layout[:2])[2]
+
+
+def _add_labels(
+    table: DataTable, heading: Sequence[str], figures: Sequence[str], indent: int, free: int
+) -> Iterator[str]:
+    labels = [wrap_text(row[1], "    ", free) for row in table.rows]
+    size = max((cell_len(line) for label in labels for line in label), default=0) + 1
+    yield from ((" " * (indent + size) + line).rstrip() for line in heading)
+    for row, label, cells in zip(table.rows, labels, figures, strict=True):
+        ends = [*[""] * (len(label) - 1), cells]
+        for link, line, end in zip_longest(row[:1], label, ends, fillvalue=""):
+            yield (set_cell_size(link, indent) + set_cell_size(line, size) + end).rstrip()

@@ -1,0 +1,230 @@
+"""The notes below the table, the most decisive first, and the footer that says what the answer rests on."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from journeysim.answer.decision.adverse_effects import find_adverse_effects
+from journeysim.answer.decision.records import Finding, Key, Verdict
+from journeysim.answer.estimates.break_even import BreakEven
+from journeysim.answer.estimates.comparison import OutputMedium
+from journeysim.answer.estimates.effects import MEAN_WAIT
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.short.table import AnswerRow, format_place
+from journeysim.answer.short.verdict import describe_change
+from journeysim.answer.wording.figures import format_need, format_signed, quote_name
+from journeysim.answer.wording.phrases import describe_parameter, join_all
+from journeysim.answer.wording.sentences import TechnicalNote, phrase_findings
+from journeysim.language import _, capitalise, get_language, gettext_noop, join_sentences
+from journeysim.text_tables import measure_display_width
+
+MAX_NOTES = 3
+_MAX_NOTE_WIDTH = 190
+"""A longer note gives way to its summary, because it would need a third line."""
+
+UNSOUND = (
+    "no_customers", "no_effect", "no_effect_on_days", "unnamed_exits", "short_log", "short_log_today",
+    "event_not_in_baseline", "low_trust", "delay_not_felt", "outcomes_not_felt", "lateness_not_felt",
+    "overloaded", "also_overloaded", "no_spare_time", "contrast_unclear", "contrast_in_customers",
+    "contrast_in_service", "all_banks", "mild_events", "few_referred", "fewer_arrivals_in_market",
+    "brief_closure", "branch_closure", "weekly_closure", "no_staff_left", "no_appointments",
+    "few_appointments", "appointments_later", "fewer_arrivals", "unpaid_closure", "unpaid_closures",
+    "unpaid_removal", "acquisition_cost_twice", "unpriced_successes", "missing_days", "measured_gap",
+    "few_recorded_days", "few_replications",
+)  # fmt: skip
+"""The kinds of finding by which the comparison may not mean what the user thinks."""
+REVERSING = (
+    "break_even", "pays_by_word_of_mouth", "passed_over", "free_alternatives", "close_alternatives",
+    "service_may_fall", "more_replications", "more_assumptions", "hour_must_be_worth", "no_cost_entered",
+    "service_time_not_felt", "pilot_machines", "no_effect_of_waits", "ratio_imprecise", "ratio_confounded",
+    "ratio_clipped_down", "ratio_clipped_up", "survey_talk_unreached", "survey_choice_unreached",
+)  # fmt: skip
+"""Those that could reverse the verdict."""
+UNSEEN = (
+    "assumed_states", "price_change", "backlog_clears", "backlog_remains", "added_visits", "later_slots",
+    "appointments_moved", "wait_doubled", "free_interruptions", "map_limitation", "midnight_reset",
+    "fixed_parameter", "branch_rating", "npv_range_explained", "customer_range_explained", "defaults",
+)  # fmt: skip
+"""Those on a cost or an assumption that no row shows. All other kinds appear only in the details."""
+
+_SHORT_FORMS = {
+    "no_cost_entered": gettext_noop(
+        "No cost was entered for {option}, so its NPV is the most that it may cost."
+    ),
+    "close_alternatives": gettext_noop("{other} may be just as good as {option}."),
+    "pays_by_word_of_mouth": gettext_noop(
+        "{option} pays off only through word of mouth, whose effect is assumed."
+    ),
+    "assumed_states": gettext_noop(
+        "The effects of customer states are your own assumptions, which no range covers."
+    ),
+    **dict.fromkeys(
+        ("npv_range_explained", "customer_range_explained"),
+        gettext_noop("The result for {option} depends most on one assumption: {what}."),
+    ),
+}
+_NAMING_FACTS = ("option", "options", "other", "event", "events", "contrast")
+_HARMS_WITHOUT_ROW = (
+    "price_rises", "worse_hours", "pay_cut", "fewer_paid_hours", "shorter_break", "no_break",
+)  # fmt: skip
+_MODELS = {
+    "cascade": gettext_noop("cascade model"),
+    "threshold": gettext_noop("threshold model"),
+    "well_mixed": gettext_noop("well-mixed model"),
+}
+
+
+def write_notes(ranking: Ranking, table: Sequence[AnswerRow], reader: OutputMedium) -> tuple[str, ...]:
+    """Return the notes that matter most. Whoever is worse off without a row comes second at the latest."""
+    findings = _collect_findings(ranking)
+
+    def phrase(kinds: Iterable[str]) -> list[str]:
+        return [_phrase_note(ranking, findings[kind], reader) for kind in kinds if kind in findings]
+
+    unsound, harms = phrase(UNSOUND), _describe_worse_off(ranking, {row.key for row in table})
+    notes = (*unsound[:1], *harms, *unsound[1:], *_describe_own_inputs(ranking), *phrase(REVERSING + UNSEEN))
+    return tuple(notes[:MAX_NOTES])
+
+
+def _flatten(findings: Iterable[Finding]) -> list[Finding]:
+    return [each for top in findings for each in (top, *top.iter_facts()) if isinstance(each, Finding)]
+
+
+def _collect_findings(ranking: Ranking) -> dict[str, Finding]:
+    """Return the first finding of each kind that concerns the whole run, the subject or a named column."""
+    decision, shown = ranking.decision, {option.name for option in (ranking.card.baseline, *ranking.options)}
+    by_option = {
+        name: _flatten((*each.effects, *each.side_effects)) for name, each in decision.options.items()
+    }
+    of_options = {each.kind for findings in by_option.values() for each in findings}
+    of_options |= {"all_banks", "fixed_parameter"}
+    general = _flatten((*decision.reasons, *decision.notes, *decision.caveats))
+    found: dict[str, Finding] = {}
+    for finding in by_option.get(ranking.subject, _flatten(decision.bottlenecks)):
+        found.setdefault(finding.kind, finding)
+    for finding in general:
+        names = {fact for fact in finding.iter_facts() if isinstance(fact, str)}
+        # An option that is not ranked has its reason given even if it has no column.
+        applies = finding.kind not in of_options or names & (
+            shown - ranking.card.contrast_references | ranking.card.exclusions.keys()
+        )
+        if applies and (ranking.subject in names or finding.kind not in found):
+            found[finding.kind] = finding
+    if ranking.options or ranking.months:
+        found.pop("defaults", None)  # they matter for levels, but hardly for a comparison
+    if ranking.result not in ranking.card.proposals:
+        found.pop("pays_by_word_of_mouth", None)
+    if decision.verdict is Verdict.TOO_FEW:
+        found["few_replications"] = Finding.of("few_replications")
+    return found
+
+
+def _quote_names(finding: Finding) -> Finding:
+    """Return a finding with users' names in quotation marks, which the Chinese templates already have."""
+
+    def quote(fact: object, key: str) -> object:
+        if isinstance(fact, tuple) and type(fact) is tuple:
+            return tuple(quote(each, key) for each in fact)
+        if isinstance(fact, BreakEven):
+            return replace(fact, option=quote_name(fact.option))
+        if isinstance(fact, Key):
+            return quote_name(format_need(fact))
+        return quote_name(fact) if isinstance(fact, str) and key in _NAMING_FACTS else fact
+
+    facts = {key: quote(fact, key) for key, fact in finding.facts.items() if key != "changes"}
+    return Finding(finding.kind, facts) if get_language() == "en" else finding
+
+
+def _phrase_note(ranking: Ranking, finding: Finding, reader: OutputMedium) -> str:
+    if finding.kind in _SHORT_FORMS:
+        return _(_SHORT_FORMS[finding.kind]).format(
+            option=quote_name(finding.facts.get("option", ranking.subject)),
+            other=join_all([*map(quote_name, finding.facts.get("other", [""]))]),
+            what=describe_parameter(finding.facts.get("what", "")),
+        )
+    terms = ranking.decision.terms
+    if get_language() == "en":
+        terms = replace(terms, baseline=quote_name(terms.baseline))
+    text, *more = phrase_findings([_quote_names(finding)], terms, reader)
+    text = join_sentences([text, more[-1]]) if more else text  # a break-even ends with what it assumes
+    summary = (isinstance(text, TechnicalNote) and text.finding) or re.split(r"(?<=\.) |(?<=。)", text)[0]
+    if measure_display_width(text) > _MAX_NOTE_WIDTH and finding.kind not in ("no_effect", "delay_not_felt"):
+        return _to_sentence(summary)
+    is_technical = isinstance(text, TechnicalNote)
+    return TechnicalNote(_to_sentence(text), _to_sentence(summary)) if is_technical else _to_sentence(text)
+
+
+def _to_sentence(text: str) -> str:
+    """Capitalise a text and end it with a full stop, unless it ends in something to be copied."""
+    return capitalise(text if text.endswith((".", "。", '"')) else add_full_stop(text))
+
+
+def _describe_own_inputs(ranking: Ranking) -> Iterator[str]:
+    before, after = ranking.card.get_definition_pair(ranking.result)
+    option = quote_name(ranking.subject)
+    if count := after.new_customers - before.new_customers:
+        template = _(
+            "The change of {n} new customers with {option} is your own figure, not an effect of service."
+        )
+        yield template.format(n=format_signed(count), option=option)
+    effects = ranking.decision.options[ranking.subject].effects if ranking.options else ()
+    if any(each.facts.get("relies_on_training") for each in effects):
+        yield _(
+            "That attentive staff retain customers this well is a claim of service training, and unmeasured."
+        )
+
+
+def _describe_worse_off(ranking: Ranking, shown: set[MetricKey]) -> list[str]:
+    """Return one note on all the groups that the subject harms, apart from those that have a row."""
+    card, subject = ranking.card, ranking.subject
+    harmed = {key for key in shown if key in ranking.rows and ranking.rows[key].judge(subject) < 0}
+    rows = [row for row in ranking.worse_off if row.key[:2] not in {key[:2] for key in harmed}]
+    others = [
+        each for each in _flatten(find_adverse_effects(card, subject)) if each.kind in _HARMS_WITHOUT_ROW
+    ]
+    if MetricKey("all", "", MEAN_WAIT) in harmed:  # then longer waits at some steps or hours are no news
+        rows = [row for row in rows if (row.key.scope, row.key.metric) != ("touchpoint", MEAN_WAIT)]
+        others = [each for each in others if each.kind != "worse_hours"]
+    clauses = [describe_change(ranking, row) for row in rows]
+    if len(rows) + len(others) > 2 and rows:
+        places = join_all([format_place(row.key).strip() for row in rows])
+        clauses = [_("customers {places}").format(places=places)]
+    clauses += phrase_findings(map(_quote_names, others), ranking.decision.terms)
+    text = _("Worse off with {option}: {groups}.").format(
+        option=quote_name(subject), groups=_("; ").join(clauses)
+    )
+    return [text] if clauses else []
+
+
+def write_footer(ranking: Ranking) -> tuple[str, ...]:
+    """Return the size of the sample, and what word of mouth and retention rest on."""
+    card, decision = ranking.card, ranking.decision
+    caveats = {each.kind: each for each in decision.caveats}
+    sample = Finding.of(
+        "sample", runs=card.baseline.replications, span=decision.main_caveats[0].facts["span"]
+    )
+    days = [
+        caveats[kind]
+        for kind in ("recorded_days", "recorded_days_and_service", "typical_day")
+        if kind in caveats
+    ]
+    size = add_full_stop(_("; ").join(phrase_findings([sample, *days], decision.terms)))
+    today = card.run.scenario.baseline_option
+    if today.market is None:
+        return size, _("Word of mouth and retention need a market in the scenario.")
+    model = _(_MODELS.get(today.market.word_of_mouth.model, gettext_noop("switched off")))
+    own = caveats.get("own_links")
+    if own is None and not caveats.keys() & {"assumed_churn", "assumed_churn_and_margin"}:
+        own = Finding.of("own_links", links=("churn_level",))
+    preset = Finding.of("preset", name=card.run.scenario.behaviour.behaviour.behaviour)
+    rules, *records = phrase_findings(filter(None, (preset, own)), decision.terms)
+    basis = (
+        _("Otherwise, word of mouth ({model}) and retention rest on {rules}.")
+        if records
+        else _("Word of mouth ({model}) and retention rest on {rules}, not on the bank's records.")
+    ).format(model=_("your own model") if today.has_custom_spread else model, rules=rules)
+    return size, *map(_to_sentence, records), basis

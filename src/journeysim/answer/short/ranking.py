@@ -1,0 +1,295 @@
+"""Which options and rows the short answer shows, and which of the rows its verdict quotes."""
+
+from __future__ import annotations
+
+import operator
+import statistics
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import cached_property
+
+from journeysim.answer.decision.records import Decision, Verdict
+from journeysim.answer.estimates.comparison import (
+    BACKLOG,
+    CLOSED_IN_TIME,
+    CONTACTS,
+    CUSTOMERS,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
+    SERVICE_LEVEL,
+    SUCCESS_RATE,
+    SUCCESSES,
+)
+from journeysim.answer.estimates.effects import MEAN_WAIT, compute_noticeable_wait_rise
+from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.answer.short.accounts import build_account
+from journeysim.answer.short.measures import (
+    BAD_STORIES,
+    BY_WORD_OF_MOUTH,
+    GOOD_STORIES,
+    MEASURES,
+    RETENTION,
+    UNSERVED,
+    WON_BY_WORD_OF_MOUTH,
+)
+from journeysim.answer.short.rows import Row, count_months, read_rows
+from journeysim.answer.targets import list_target_metrics
+
+_MAX_OPTIONS = 4
+"""Options beside the baseline. A market shows one fewer, because the ranges of its NPVs are wide."""
+_MIN_SCORE = 0.03
+"""The smallest score that earns a row."""
+_LARGE = 0.5
+"""The verdict quotes a cause or a drawback that has this fraction of the top score."""
+_STANDS_OUT = 1.3
+"""A part earns a row only if it changes this many times as much as the whole, or the other way."""
+_MIN_HOUR_REACH = 0.005
+"""Half hours with a smaller share of the visits are too noisy to be called the worst."""
+_GROUP_SCOPES = ("segment", "need", "touchpoint", "branch", "day", "changed_days", "state")
+
+
+class Ranking:
+    """The options and rows of a run in the order of their importance. It does not depend on the language."""
+
+    def __init__(self, card: Scorecard, decision: Decision) -> None:
+        self.card, self.decision, self.months = card, decision, count_months(card)
+        self.options = _rank_options(card, decision)[: _MAX_OPTIONS - card.has_market]
+        # The verdict is about this option, which is the baseline if there is no other.
+        self.result = next(iter(self.options), card.baseline)
+        self.subject = self.result.name
+        self.rows = read_rows(card, self.options)
+        self.accounts = {option.name: build_account(card, option) for option in card.others}
+        self.ranked = self._rank_changes() if self.options else self._rank_weak_spots()
+
+    def get_overall(self, *metrics: str) -> list[Row]:
+        """Return the rows of some measures over all visits or customers, as far as the run has them."""
+        keys = (MetricKey("all", "", metric) for metric in metrics)
+        return [self.rows[key] for key in keys if key in self.rows]
+
+    def _rank_changes(self) -> list[Row]:
+        """Return the rows that have something of their own to say. Other options count half."""
+        scores = {
+            row: max(self._score(row, each.name) / (1 if each is self.result else 2) for each in self.options)
+            for row in self.rows.values()
+            if row.key.metric not in (CUSTOMERS, BY_WORD_OF_MOUTH)
+        }
+        return sorted((row for row in scores if scores[row] >= _MIN_SCORE), key=lambda row: -scores[row])
+
+    def _score(self, row: Row, option: str) -> float:
+        """Return a row's score, or 0 if it only echoes the whole or the measure from which it follows."""
+        if not (score := row.get_score(option)):
+            return 0.0
+        if row.key.month:  # a single month matters if its effect has passed by the end
+            last = (self.rows[row.key._replace(month=month)] for month in range(1, self.months + 1)[-3:])
+            lasting = statistics.mean(abs(each.get_relative_change(option)) for each in last)
+            return score if abs(row.get_relative_change(option)) > 3 * lasting else 0.0
+        if row.measure.link == "journey" and "need" in row.measure.scopes:
+            effects = self.card.list_case_effects(self.card.get_result(option) or self.result, row.key.metric)
+            if not effects[0].key.of_all:  # the whole only dilutes the journeys that change
+                return score * any(each.key == row.key for each in effects)
+        for whole in self.get_overall(row.measure.echoes or row.key.metric):
+            change = 0.0 if whole is row or option in whole.mixed else whole.get_relative_change(option)
+            if change and 0 <= row.get_relative_change(option) / change < _STANDS_OUT:
+                return 0.0
+        return score
+
+    def _rank_weak_spots(self) -> list[Row]:
+        """Return the parts that are worse than the whole. The journeys of needs differ by design."""
+        scores = {}
+        for row in self.rows.values():
+            is_rare = row.key.scope == "half_hour" and row.reach < _MIN_HOUR_REACH
+            if row.key.scope == "all" or row.measure.link == "journey" or is_rare:
+                continue
+            for whole in self.get_overall(row.key.metric):
+                if row.key.scope == "source_touchpoint":
+                    share = row.reference / (whole.reference or 1.0)
+                    scores[row] = share if share < 1 else 0.0
+                    continue
+                compared = replace(row, reference=whole.reference, clear=frozenset([self.subject]))
+                scores[row] = -compared.judge(self.subject) * compared.get_score(self.subject)
+        worst: dict[tuple[str, str], Row] = {}
+        for row in sorted((row for row in scores if scores[row] >= _MIN_SCORE), key=lambda row: -scores[row]):
+            worst.setdefault((row.key.metric, row.key.scope), row)
+        return [*worst.values()]
+
+    @cached_property
+    def judged(self) -> list[Row]:
+        """The rows in which the subject is clearly better or worse, the highest score first."""
+        subject, compared = self.subject, {self.subject, self.card.baseline.name}
+        rows = [
+            row
+            for row in self.ranked
+            if row.judge(subject) and self._score(row, subject) >= _MIN_SCORE and not row.rising & compared
+        ]
+        return sorted(rows, key=lambda row: -row.get_score(subject))
+
+    @cached_property
+    def deciding(self) -> list[Row]:
+        """The row on which the decision turns, if there is one."""
+        card, metric = self.card, self.decision.metric
+        serves_fewer = card.saves_by_serving_fewer(self.result) or card.turns_customers_away(self.result)
+        if serves_fewer and self.result in card.proposals:
+            metric = UNSERVED
+        elif card.exclusions.get(self.subject) is Exclusion.LOSES_SUCCESSES:
+            metric = card.find_success_losses(self.result)[0].key.metric
+        rows = [row for row in self.rows.values() if row.key.metric == metric]
+        return sorted(rows, key=lambda row: (-self._score(row, self.subject), not row.key.of_all))[:1]
+
+    @cached_property
+    def quoted(self) -> list[Row]:
+        """The rows for the verdict: a cause, and then a large drawback or else a consequence."""
+        if (cause := self._find_cause()) is None:
+            return []
+        subject, sign = self.subject, cause.judge(self.subject)
+        opposite = [row for row in self.judged if row.judge(subject) != sign and self._offsets(row, cause)]
+        agreeing = [row for row in self._list_consequences(cause) if row.judge(subject) == sign]
+        return [cause, *(opposite or agreeing)[:1]]
+
+    def _list_consequences(self, cause: Row) -> list[Row]:
+        """Return the rows that can follow a cause without repeating it, beginning with the chain's end."""
+        if self.months:
+            ends = self.get_overall(RETENTION)
+        elif self.accounts[self.subject].income > 0:
+            ends = self.get_overall(SUCCESSES)
+        else:
+            ends = self.get_overall(self.card.satisfaction_metric) * (cause.measure.link == "waiting")
+        broad = (row for row in self.judged if row.key.of_all or row.measure.link == "journey")
+        others = (row for row in broad if _get_topic(row) != _get_topic(cause))
+        return [*(row for row in ends if row.key.metric != cause.key.metric), *others]
+
+    def _offsets(self, row: Row, cause: Row) -> bool:
+        """Return whether an opposite change belongs in the verdict, and not only in the table."""
+        if self.decision.verdict is Verdict.TRADE_OFF:
+            return True
+        # The whole already includes its parts.
+        is_included = cause.key.of_all and row.key.metric == cause.key.metric
+        return row.get_score(self.subject) >= (1.0 if is_included else _LARGE) * cause.get_score(self.subject)
+
+    def _find_cause(self) -> Row | None:
+        """Return the change on which the decision turns, or else the earliest large one in the chain."""
+        subject, compared = self.subject, {self.subject, self.card.baseline.name}
+        deciding = [row for row in self.deciding if row.judge(subject) and not row.rising & compared]
+        if deciding and deciding[0].key.metric not in (SERVICE_LEVEL, self.card.satisfaction_metric):
+            return deciding[0]
+        leading = (*deciding, *self.get_overall(CUSTOMERS), *self.judged)
+        sign = next(filter(None, (row.judge(subject) for row in leading)), 0)
+        rows = [row for row in self.judged if row.judge(subject) == sign] or deciding
+        if self.options and self.accounts[subject].income > 0:  # money from outcomes comes from the journey
+            rows = [
+                row for row in self.judged if row.measure.link == "journey" and row.judge(subject) > 0
+            ] or rows
+        if any(row.measure.unit == "days" for row in rows):  # which is how customers notice a backlog
+            rows = [row for row in rows if row.key.metric != BACKLOG]
+        large = [row for row in rows if row.get_score(subject) >= _LARGE * rows[0].get_score(subject)]
+        slight = [
+            row
+            for row in self.get_overall(RETENTION, GOOD_STORIES, BAD_STORIES)
+            if row.judge(subject) * sign > 0
+        ]
+
+        def get_order(row: Row) -> tuple[int, bool, bool]:
+            is_whole = row.key.of_all and row.measure.link != "journey"
+            return row.measure.position, row.key.metric != MEAN_WAIT, not is_whole
+
+        return min(large or self.judged[:1] or slight[:1], key=get_order, default=None)
+
+    @cached_property
+    def worse_off(self) -> list[Row]:
+        """The worst row of each group that the subject harms noticeably, and more than everybody else."""
+        worst: dict[tuple[str, str], Row] = {}
+        for row in self.judged:
+            rise = row.get_change(self.subject)
+            is_slight = row.key.metric == MEAN_WAIT and rise < compute_noticeable_wait_rise(row.reference)
+            if row.judge(self.subject) < 0 and row.key.scope in _GROUP_SCOPES and not is_slight:
+                worst.setdefault(row.key[:2], row)
+        return [*worst.values()]
+
+    def select_rows(self, room: int) -> list[Row]:
+        """Return the fixed rows, those that the verdict needs, and top scorers up to ``room`` rows in all."""
+        drawbacks = [row for row in self.judged if row.judge(self.subject) < 0]
+        rows = [*dict.fromkeys((*self._list_fixed_rows(), *self.quoted, *self.deciding, *drawbacks[:1]))]
+        if not self.options:
+            rows += self.ranked[:4]
+        staff = [row for row in self.ranked if row.measure.link == "staff"]
+        # A measure gets one part in each direction, so that work which moves shows both of its ends.
+        shown = {self._get_story(row) for row in rows if not row.key.of_all}
+        for row in (*staff[:1], *self.worse_off[:1], *self._list_targets(), *self.ranked):
+            is_misleading = row.key.metric == SUCCESS_RATE and row.mixed
+            is_told = any(_look_alike(row, each) for each in rows) or (
+                not row.key.of_all and self._get_story(row) in shown
+            )
+            if len(rows) < room and not is_told and not is_misleading:
+                rows.append(row)
+                shown |= set() if row.key.of_all else {self._get_story(row)}
+        return sorted(rows, key=lambda row: ([*MEASURES].index(row.key.metric), not row.key.of_all))
+
+    def _get_story(self, row: Row) -> tuple[str, bool]:
+        topic = "staff" if row.measure.link == "staff" else row.key.metric
+        return topic, row.get_change(self.subject) > 0
+
+    def _list_fixed_rows(self) -> Iterator[Row]:
+        card = self.card
+        yield from self.get_overall(MEAN_WAIT, card.satisfaction_metric, CLOSED_IN_TIME, SUCCESSES)
+        yield from self.get_overall(BAD_STORIES, GOOD_STORIES, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH)
+        occasional = ["callback_fraction", "callback_wait_mean_min"]
+        if not (self.months and self.options):
+            occasional += [SERVICE_LEVEL, UNSERVED]
+        if any(map(card.has_growing_backlog, (card.baseline, *self.options))):
+            occasional += [DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION]
+        if not self.options:
+            occasional += [DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION, SUCCESS_RATE]
+            occasional += [CONTACTS] * card.has_multi_contact_cases
+            yield from self.get_overall("acquired", WON_BY_WORD_OF_MOUTH)
+            for metric in ("utilisation", BACKLOG):
+                rows = (row for row in self.rows.values() if row.key.metric == metric and row.reference >= 1)
+                yield from sorted(rows, key=lambda row: -row.reference)[:1]
+        for row in self.get_overall(*occasional):
+            if any(round(level, row.decimals) > 0 for level in row.levels.values()):
+                yield row
+
+    def _list_targets(self) -> Iterator[Row]:
+        """Yield the rows at which the options aim, such as the star rating for a review programme."""
+        for option in self.options:
+            before, after = self.card.get_definition_pair(option)
+            yield from self.get_overall(*list_target_metrics(after, before))
+
+
+def _look_alike(row: Row, other: Row) -> bool:
+    """Return whether two rows of one link show the same figures, such as a step and all status enquiries."""
+    figures = ([f"{level:.{row.decimals}f}" for level in each.levels.values()] for each in (row, other))
+    return row.measure.link == other.measure.link and operator.eq(*figures)
+
+
+def _get_topic(row: Row) -> str:
+    """Return what a row is about, so that the verdict does not say one thing twice."""
+    if row.measure.link in ("journey", "retention"):
+        return {SUCCESSES: SUCCESS_RATE, "churn_per_year": RETENTION}.get(row.key.metric, row.key.metric)
+    return row.measure.link
+
+
+def _rank_options(card: Scorecard, decision: Decision) -> list[OptionResult]:
+    """Return the options that the decision weighs, and then the best by NPV or the nearest in cost."""
+    metric = card.market_metric if card.has_market else decision.metric or card.default_metric
+    gains = {option.name: card.get_effect(option, metric).gain for option in card.others}
+    costs = {option.name: card.compute_full_cost(option) for option in card.others}
+    proposals = {option.name for option in card.proposals}
+
+    def get_order(name: str) -> tuple[bool | float, ...]:
+        is_beaten = any(gains[each] > gains[name] and costs[each] <= costs[name] for each in proposals)
+        distance = abs(costs[name] - costs.get(decision.discussed or "", 0.0))
+        merit = (-gains[name],) if card.has_market else (is_beaten, distance, -gains[name])
+        is_inert = card.exclusions.get(name) is Exclusion.INERT
+        is_event = name not in proposals
+        return (
+            is_inert,
+            name in card.contrast_references,
+            is_event,
+            name in card.exclusions,
+            *merit * (not is_event),
+        )
+
+    weighed = [decision.subject, *decision.described, *([] if card.has_market else [decision.discussed])]
+    names = dict.fromkeys((*weighed, *sorted(gains, key=get_order)))
+    results = {option.name: option for option in card.others}
+    return [results[name] for name in names if name in results]
