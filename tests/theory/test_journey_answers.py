@@ -3,10 +3,11 @@
 from math import exp
 
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
 
 import journeysim
-from journeysim.answer import OptionComparer, recommend_option
+from journeysim.answer import OptionComparer
 
 pytestmark = pytest.mark.slow
 
@@ -27,12 +28,12 @@ def means(finished, metric):
 def test_losing_applicants_is_not_recommended(remove):
     finished = run(mortgage(TWO_ADVISERS, [PATIENCE, *remove]), DROP_OUTS, days=60)
     assert means(finished, "successes_per_day") == pytest.approx([8.4, 10.8, 1.2], abs=0.5)
-    assert recommend_option(finished).option == "Fewer drop out"
+    assert explain_choice(finished).option == "Fewer drop out"
 
 
 def test_options_are_not_ranked_when_an_exit_has_no_outcome():
     journey = mortgage(TWO_ADVISERS, [PATIENCE, "touchpoints.talk.next.drops.outcome", "outcomes.declined"])
-    advice = recommend_option(run(journey, DROP_OUTS, days=10))
+    advice = explain_choice(run(journey, DROP_OUTS, days=10))
     assert advice.option in (None, "Today")
     assert "Not ranked" in " ".join(advice.sentences)
 
@@ -51,7 +52,7 @@ def test_long_delays_lower_scores_and_success_rate():
     assert means(finished, "success_fraction") == pytest.approx(expected, abs=0.025)
     today, a_week, eight_weeks, three_days = means(finished, "good_visits_fraction")
     assert eight_weeks + 0.03 < today < min(a_week, three_days) - 0.03
-    assert recommend_option(finished).option in ("A week", "Three days")
+    assert explain_choice(finished).option in ("A week", "Three days")
 
 
 def test_losing_applicants_loses_money_in_a_market():
@@ -63,7 +64,7 @@ def test_losing_applicants_loses_money_in_a_market():
     assert [fewer - today, nine_in_ten - today] == pytest.approx(
         [2.4 * a_signature_a_day, -7.2 * a_signature_a_day], rel=0.15
     )
-    assert recommend_option(finished).option == "Fewer drop out"
+    assert explain_choice(finished).option == "Fewer drop out"
 
 
 def test_an_attentive_greeter_does_not_lower_scores():
@@ -91,4 +92,4 @@ def test_step_cost_missing_from_one_option_counts_as_zero(today, changed):
     comparer = OptionComparer(finished)
     before, after = map(comparer.compute_total_cost, finished.options)
     assert after - before == pytest.approx((changed - today) * means(finished, "visits_per_day")[0])
-    assert recommend_option(finished).sentences
+    assert explain_choice(finished).sentences

@@ -7,10 +7,10 @@ import json
 import networkx as nx
 import polars as pl
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
-from journeysim.answer import recommend_option
 from journeysim.journey import read_document
 from journeysim.market import NetworkForm, read_network
 from journeysim.tables import escape_formulas, unescape_formulas
@@ -39,7 +39,7 @@ def test_a_path_finds_a_rule_by_its_outcome_and_variants_show_the_outcomes():
 def test_a_discount_that_wins_cases_but_loses_value_is_not_said_to_lose_successes():
     discount = {"touchpoints.counter.next.declined.probability": 0, "outcomes.signed.value": 10}
     scenario = journeysim.what_if(journeysim.load_journey(LOAN), {"Today": {}, "Discount": discount}, days=5)
-    sentences = " ".join(recommend_option(simulate(scenario, replications=4)).sentences)
+    sentences = " ".join(explain_choice(simulate(scenario, replications=4)).sentences)
     assert ") is not recommended, because its outcomes are worth less" in sentences
     assert "fewer cases succeed" not in sentences
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
 from journeysim.answer.finished_run import run
-from journeysim.answer.recommendation import recommend_option
 
 SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:30"}}, "serves": ["line"]}
 
@@ -74,7 +74,7 @@ def test_several_closing_options_share_one_remark():
         for tuesday in ("closed", "09:00-10:00")
     )
     options = {"Today": {}, "Closed": closed, "Shut": closed, "Half": earlier}
-    said = " ".join(recommend_option(run(make_scenario(options), jobs=1, steps=False)).sentences)
+    said = " ".join(explain_choice(run(make_scenario(options), jobs=1, steps=False)).sentences)
     assert said.count("paid") == 2
     assert (
         "The costs assume that staff are not paid while the branch is closed. If they are still paid, "
@@ -93,7 +93,7 @@ def test_suggested_line_restores_the_baseline_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}
     found = run(make_scenario(options, {"months": 12}, parameter_sampling="none"), jobs=1, steps=False)
-    said = " ".join(recommend_option(found).sentences)
+    said = " ".join(explain_choice(found).sentences)
     assert "Closed: the cost assumes that staff are not paid while the branch is closed." in said
     assert "add cost_per_year: 12480 to this option" in said
     assert "Paid: the cost assumes" not in said

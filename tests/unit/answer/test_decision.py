@@ -11,6 +11,7 @@ import re
 import numpy as np
 import pytest
 from tests.conftest import ROOT
+from tests.support.answers import explain_choice
 from tests.support.synthetic_runs import make_run
 
 from journeysim.answer import (
@@ -18,7 +19,6 @@ from journeysim.answer import (
     decide,
     describe_option,
     describe_verdict,
-    recommend_option,
 )
 from journeysim.answer.decision.records import Finding, Key, Verdict
 from journeysim.answer.wording.caveat_phrases import CAVEAT_PHRASES
@@ -110,7 +110,7 @@ def test_changes_are_spelt_out_unless_the_name_gives_them(change, telling, silen
 
 def test_recommendation_names_the_change_of_a_vague_option():
     run = make_run(TODAY + PLAN, {"Plan": {LEVEL: (0.1, 0.001)}})
-    assert recommend_option(run).sentences[0].startswith("Plan (tellers cut from 3 to 2): ")
+    assert explain_choice(run).sentences[0].startswith("Plan (tellers cut from 3 to 2): ")
 
 
 @pytest.mark.parametrize(

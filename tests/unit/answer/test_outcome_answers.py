@@ -6,9 +6,10 @@ import datetime as dt
 from dataclasses import replace
 
 import pytest
+from tests.support.answers import explain_choice
 
 import journeysim
-from journeysim.answer import build_headline_table, decide, recommend_option
+from journeysim.answer import build_headline_table, decide
 from journeysim.cli.texts.answer import format_answer
 from journeysim.cli.texts.searches import format_selection
 from journeysim.errors import InputError
@@ -91,7 +92,7 @@ def get_column_numbers(run, heading):
 def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits(market, value):
     scenario = build_mortgage_scenario(MOST_DROP + market + "set: {staff.advisers.cost_per_hour: 0}\n", value)
     run = simulate(scenario)
-    advice = recommend_option(run)
+    advice = explain_choice(run)
     assert run["Most drop out"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
@@ -104,7 +105,7 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
 
 def test_net_result_is_value_minus_all_costs():
     run = simulate(build_mortgage_scenario(MOST_DROP + FEW_DROP, 1800), 6)
-    assert recommend_option(run).option == "Few drop out"
+    assert explain_choice(run).option == "Few drop out"
     value, cost, net = (
         get_column_numbers(run, heading)[2] for heading in ("daily value", "daily cost", "daily net")
     )
@@ -119,13 +120,13 @@ def test_net_result_is_value_minus_all_costs():
 
 @pytest.mark.slow
 def test_extra_successes_are_not_recommended_at_a_net_loss():
-    assert recommend_option(simulate(build_mortgage_scenario(FEW_DROP), 6)).option == "Few drop out"
-    assert recommend_option(simulate(build_mortgage_scenario(FEW_DROP, 10), 6)).option is None
+    assert explain_choice(simulate(build_mortgage_scenario(FEW_DROP), 6)).option == "Few drop out"
+    assert explain_choice(simulate(build_mortgage_scenario(FEW_DROP, 10), 6)).option is None
 
 
 @pytest.mark.slow
 def test_a_market_without_values_does_not_rule_out_more_successes():
-    advice = recommend_option(simulate(build_mortgage_scenario(FEW_DROP + MARKET)))
+    advice = explain_choice(simulate(build_mortgage_scenario(FEW_DROP + MARKET)))
     assert advice.undecided == "Few drop out"
     assert "pay off" not in advice.sentences[0]
     assert any("give each outcome in the map a value" in sentence for sentence in advice.sentences)
@@ -133,7 +134,7 @@ def test_a_market_without_values_does_not_rule_out_more_successes():
 
 def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_shown():
     run = simulate(build_mortgage_scenario(MOST_DROP, named=False))
-    advice = recommend_option(run)
+    advice = explain_choice(run)
     assert advice.subject is None
     assert advice.sentences[1].startswith("Not ranked: Most drop out. The share of cases that end at talk")
     assert advice.lines[0] == "outcomes:"
@@ -149,7 +150,7 @@ def test_a_log_shorter_than_the_warm_up_is_not_ranked(tmp_path):
     scenario = build_mortgage_scenario(
         FEW_DROP, arrivals="{from_log: {file: log.csv, time: time}}", folder=tmp_path
     )
-    advice = recommend_option(simulate(scenario))
+    advice = explain_choice(simulate(scenario))
     assert advice.subject is None
     assert advice.sentences[1].startswith("The options are not ranked: the log covers 5 days")
     with pytest.raises(InputError, match="a log longer than the warm-up"):

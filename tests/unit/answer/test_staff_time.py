@@ -7,9 +7,10 @@ from functools import cache
 
 import polars as pl
 import pytest
+from tests.support.answers import explain_choice
 
 import journeysim
-from journeysim.answer import Scorecard, build_headline_table, decide, recommend_option
+from journeysim.answer import Scorecard, build_headline_table, decide
 from journeysim.answer.decision.records import Finding, Verdict
 from journeysim.answer.decision.staff_time import find_freed_time
 from journeysim.language import use_language
@@ -174,7 +175,7 @@ def test_changed_workloads_are_only_those_that_change(compare):
 def test_every_sentence_on_staff_time_is_translated(compare):
     for option in ("Dear", "Partly", "No wage but cost", "Faulty", "More staff"):
         with use_language("zh"):
-            assert all(not text.isascii() for text in recommend_option(compare(option)).sentences)
+            assert all(not text.isascii() for text in explain_choice(compare(option)).sentences)
 
 
 def test_work_that_added_staff_take_over_at_a_shared_queue_is_not_freed():

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.synthetic_runs import make_run
 
-from journeysim.answer import decide, recommend_option
+from journeysim.answer import decide
 from journeysim.language import use_language
 
 OPTIONS = "  Today: {}\n  Fewer: {set: {staff.tellers.count: 2}}\n  More: {set: {staff.tellers.count: 4}}\n"
@@ -44,6 +45,6 @@ def test_changes_of_sign_and_order_are_found(fewer, more, expected):
 )
 def test_the_3_year_npv_still_decides(language, words):
     with use_language(language):
-        advice = recommend_option(build_run((1, -1), (-1, 2)))
+        advice = explain_choice(build_run((1, -1), (-1, 2)))
     assert advice.option == "Fewer"
     assert words in " ".join(advice.sentences)

@@ -77,6 +77,8 @@ def _wrap_heading(name: str, width: int) -> list[str]:
     """Wrap an option's name, cutting it in the middle if need be, because names often differ at the end."""
     longest_word = max((len(word) for word in name.split() if word.isascii()), default=0)
     lines = wrap_text(name, "", max(width, min(longest_word, 2 * _HEADING_WIDTHS[0])))
+    if len(lines) == 2 and not name.isascii():  # a single character would be left over too often
+        lines = min(wrap_text(name, "", min(width, cell_len(name) // 2 + 2)), lines, key=len)
     if len(lines) > _MAX_HEADING_LINES:
         lines[1:-1] = [truncate(f"{lines[1]}…", width)]
     return lines

@@ -81,7 +81,7 @@ contacts_per_case:
   scopes: [all, need]
   base: success_fraction
   label: {en: "contacts per case{place}", zh: "{place}每件业务联系次数"}
-  subject: {en: "the number of contacts per case{place}", zh: "{place}每件业务的联系次数"}
+  subject: {en: "the number of contacts per case{place}", zh: "{place}平均联系次数"}
 status_enquiries_per_day:
   link: journey
   unit: number

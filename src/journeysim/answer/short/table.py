@@ -248,6 +248,6 @@ def _build_money_row(ranking: Ranking, metric: str, label: str, cells: Mapping[s
     if not any(option.name in cells for option in (ranking.result, *ranking.options)):
         return []
     currency = format_currency(ranking.card.currency)
-    label = label.format(unit=currency and _(", ") + currency)
+    label = label.format(unit=currency and _("{first}, {second}").format(first="", second=currency))
     complete = {name: cells.get(name, Cell()) for name in ranking.card.definitions}
     return [AnswerRow("money", MetricKey("all", "", metric), label, complete, is_change=True)]

@@ -61,11 +61,14 @@ class _Sheet:
             font = FontProperties(size=size, weight=style["weight"])
             return text_to_path.get_text_width_height_descent(line, font, ismath=False)[0] / 72
 
-        room = width if lines == 1 else 0.85 * width * lines
-        size *= min(1.0, max(0.6, 0.99 * room / (measure(text) or 1.0)))
-        wrapped = [text] if measure(text) <= width else wrap_lines(text, width, lines, measure)
+        parts, room = text.split("\n"), width if lines == 1 else 0.85 * width * lines
+        size *= min(1.0, max(0.6, 0.99 * room / (max(map(measure, parts)) or 1.0)))
+        wrapped = [line for part in parts for line in wrap_lines(part, width, lines, measure)]
+        if len(parts) < len(wrapped) == 2:
+            evener = wrap_lines(text, min(width, 0.62 * measure(text)), 3, measure)
+            wrapped = [*evener] if len(evener) == 2 else wrapped
         self.axes.text(x, y, "\n".join(wrapped), size=size * self.scale, **style)
-        return max(map(measure, wrapped))
+        return max(map(measure, wrapped), default=0.0)
 
     def draw_line(self, x: Any, y: Any, colour: str, *, has_dot: bool = False) -> None:
         """Draw a thick line, which can end in a dot."""
@@ -172,10 +175,10 @@ def _draw_lead(
     x = np.linspace(left, right, mean.size)
     sheet.axes.fill_between(x, low, high, color=_PALE, lw=0)
     ends = _("{low} to {high}").format(low=format_signed(lead.low[-1]), high=format_signed(lead.high[-1]))
-    spread = f"{format_range_heading(content.replications)} {ends.replace(' ', chr(160))}"
+    spread = f"{format_range_heading(content.replications)}\n{ends}"
     labels: list[tuple[float, str, float, dict[str, Any]]] = [
         (mean[-1], format_signed(total), 28, {"color": tone.colour, "weight": "bold"}),
-        (high[-1] if total >= 0 else low[-1], spread, 14, {"lines": 2}),
+        (high[-1] if total >= 0 else low[-1], spread, 14, {}),
     ]
     if BY_WORD_OF_MOUTH in content.overall:
         heard = content.overall[BY_WORD_OF_MOUTH].cells[content.option]
@@ -193,6 +196,8 @@ def _draw_lead(
     labels.sort(key=lambda label: label[0])
     for y, (_y, text, size, style) in zip(_spread([label[0] for label in labels]), labels, strict=True):
         sheet.write(right + 0.18, y, text, size, 1.8, ha="left", **style)
+    corner = _CEILING - 0.3 if total >= 0 else _FLOOR + 0.3
+    sheet.write(left - 0.2, corner, _("change in customers"), 15, 1.3, lines=2, ha="left")
     for at, month in ((left, 0), (right, mean.size - 1)):
         sheet.write(at, _FLOOR - 0.25, _("month {n}").format(n=month), 14, 1.5)
 

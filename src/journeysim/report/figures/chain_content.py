@@ -10,7 +10,14 @@ import polars as pl
 from journeysim.answer import CUSTOMERS, GainDistribution, Run
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
-from journeysim.answer.short.measures import BAD_STORIES, BY_WORD_OF_MOUTH, LINKS, MEASURES, RETENTION
+from journeysim.answer.short.measures import (
+    BAD_STORIES,
+    BY_WORD_OF_MOUTH,
+    LINKS,
+    MEASURES,
+    RETENTION,
+    UNSERVED,
+)
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import AnswerRow
 from journeysim.language import _, gettext_noop
@@ -19,6 +26,7 @@ from journeysim.units import FloatArray
 
 _HEADINGS = {
     "waiting": (gettext_noop("They wait less"), gettext_noop("They wait longer")),
+    UNSERVED: (gettext_noop("More are served"), gettext_noop("Fewer are served")),
     "journey": (gettext_noop("A smoother journey"), gettext_noop("A rougher journey")),
     "satisfaction": (gettext_noop("They feel better"), gettext_noop("They feel worse")),
     "word_of_mouth": (gettext_noop("Less bad talk"), gettext_noop("More bad talk")),
@@ -55,7 +63,7 @@ class ChainContent:
     def name_link(self, row: AnswerRow) -> str:
         """Return a link's banner, which claims a direction only where the table does."""
         is_duration = row.key.metric in MEASURES and MEASURES[row.key.metric].unit == "days"
-        better, worse = _HEADINGS["waiting" if is_duration else row.link]
+        better, worse = _HEADINGS.get(row.key.metric) or _HEADINGS["waiting" if is_duration else row.link]
         return _({"better": better, "worse": worse}.get(row.cells[self.option].judgement, LINKS[row.link]))
 
 

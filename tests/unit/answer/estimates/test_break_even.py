@@ -8,9 +8,10 @@ from functools import cache, partial
 
 import numpy as np
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.market.small_town import BRANCH, simulate
 
-from journeysim.answer import Scorecard, recommend_option
+from journeysim.answer import Scorecard
 from journeysim.answer.estimates.break_even import BreakEven
 from journeysim.answer.wording.break_evens import describe_break_even
 from journeysim.cli.texts.answer import format_answer
@@ -120,7 +121,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
         assert f"pays off if it wins back more than {share} of lost customers" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
     with use_language("zh"):
-        assert f"挽回 {share} 以上的流失客户" in "".join(recommend_option(run).sentences)
+        assert f"挽回 {share} 以上的流失客户" in "".join(explain_choice(run).sentences)
 
 
 @pytest.mark.slow

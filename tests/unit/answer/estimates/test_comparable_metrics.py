@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import polars as pl
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
 from journeysim.answer.estimates.comparison import count_open_days_per_year
@@ -16,7 +17,6 @@ from journeysim.answer.recommendation import (
     describe_adverse_effects,
     describe_basis,
     describe_main_effects,
-    recommend_option,
 )
 from journeysim.answer.tables.headline import build_headline_table
 from journeysim.answer.tables.summaries import build_differences_table, build_options_table
@@ -59,7 +59,7 @@ def test_customers_without_an_appointment_count_as_unserved(advisers: Run):
 
 
 def test_cutting_needed_appointments_is_not_recommended(advisers: Run):
-    advice = recommend_option(advisers)
+    advice = explain_choice(advisers)
     assert advice.option == "One fewer"
     assert advice.sentences[:2] == (
         (
@@ -90,7 +90,7 @@ def test_branch_without_customers_reports_no_service_level():
 def test_closing_one_day_shows_the_same_saving_everywhere():
     closed = run_options("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # The saving is 2 teller hours. Other staff are paid as before.
-    assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
+    assert explain_choice(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
     assert [row[-1] for row in build_headline_table(closed).rows] == ["from 8,840", "−40"]
     assert build_headline_table(closed).head[-1] == "weekly cost\n(change)"
     with use_language("zh"):
@@ -143,7 +143,7 @@ def test_customers_moved_out_of_the_queue_count_as_served_immediately():
     assert app.metrics[SERVICE_LEVEL].mean == pytest.approx(0.8 + 0.2 * desk, abs=0.01)
     assert app.metrics["wait_p90_min"].mean < today.metrics["wait_p90_min"].mean
     assert moved.options[1].metrics[SERVICE_LEVEL].mean == pytest.approx(desk), "metrics keep their meaning"
-    advice = recommend_option(moved)
+    advice = explain_choice(moved)
     assert advice.option == "App"
     change = f"rises from {today.metrics[SERVICE_LEVEL].mean:.0%} to {app.metrics[SERVICE_LEVEL].mean:.0%}"
     assert f"): the share of customers served within 10 min {change}" in advice.sentences[0]
@@ -162,7 +162,7 @@ def test_waits_cover_only_queueing_customers_if_no_option_changes_them():
     alone = run(parse_scenario(small_scenario(f"set: {BY_APP}\n", APP_MAP)), jobs=1)
     # On average, 240 customers arrive per day.
     assert re.match(
-        r"\d\d% of the 4\d customers a day who queue are served", recommend_option(alone).sentences[0]
+        r"\d\d% of the 4\d customers a day who queue are served", explain_choice(alone).sentences[0]
     )
 
 
@@ -188,7 +188,7 @@ DESK = """
 
 def test_service_level_is_100_percent_without_queues():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
-    (sentence,) = recommend_option(alone).sentences
+    (sentence,) = explain_choice(alone).sentences
     assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 abandon the queue", sentence)
     assert build_headline_table(alone).rows[0][1:3] == ("100%", "0")
     (option,) = alone.document["options"]
@@ -199,7 +199,7 @@ def test_service_level_is_100_percent_without_queues():
 def test_older_run_without_wait_all_metrics_gives_the_same_answer():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
     earlier = replace(alone, metrics=alone.metrics.filter(~pl.col("metric").str.starts_with("wait_all")))
-    assert recommend_option(earlier) == recommend_option(alone)
+    assert explain_choice(earlier) == explain_choice(alone)
     assert build_headline_table(earlier) == build_headline_table(alone)
 
 
