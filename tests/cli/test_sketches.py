@@ -102,7 +102,8 @@ def test_a_row_for_queueing_is_left_to_the_simulation(tmp_path):
     (tmp_path / "steps.csv").write_text(rows, encoding="utf-8")
     assert call(tmp_path, "new", "clinic", "--from", "steps.csv").returncode == 0
     text = (tmp_path / "clinic/branch.yaml").read_text("utf-8")
-    assert "0 min  # guess\n    # Simulated as the queue for: Test\n    # Observed wait: '30 min'" in text
+    assert "touchpoints:\n  Test:\n" in text
+    assert "# Observed wait: '30 min'" in text
     assert "service_time: 20 min\n" in text
 
 

@@ -1,4 +1,4 @@
 """The first map for a designer's sketch, which ``tables.sketches`` has read.
 
-``plan`` decides what the sketch leaves open, and ``map_text`` writes the map and a scenario for it.
+``plan`` and ``waits`` decide what the sketch leaves open, and ``map_text`` writes the map and a scenario.
 """

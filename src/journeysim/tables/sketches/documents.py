@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -19,6 +18,7 @@ from journeysim.tables.limits import check_file_size
 from journeysim.tables.plain_text import normalise_text
 from journeysim.tables.sketches.flowcharts import read_flowchart
 from journeysim.tables.sketches.journeys import read_journey
+from journeysim.tables.sketches.markup import CrossedOutCell, strip_comments, strip_markup, to_cell
 from journeysim.tables.sketches.model import Note, Sketch, name_lines
 from journeysim.tables.sketches.step_tables import MAX_STEPS, Grid, MergedCell, read_step_table
 from journeysim.tables.spreadsheets import Cell, detect_file_kind, format_cell, read_sheets, require_encoding
@@ -66,7 +66,7 @@ def read_sketch(path: Path, columns: Mapping[str, str], actors: Collection[str] 
         raw = path.read_bytes()
         text = raw.decode(require_encoding(raw), "replace")
         sketch = read_text_sketch(text, columns, actors)
-        headings = {*map(_to_plain, re.split(r"[|\n]", text[:100_000]))}
+        headings = {*map(strip_markup, re.split(r"[|\n]", text[:100_000]) if columns else ())}
     # The commas in a document's prose do not make it a table.
     is_document = path.suffix.lower() == ".md" and len(re.findall(r"(?m)^#+ ", text)) > 1
     if not (sketch.steps or is_document):
@@ -99,8 +99,12 @@ def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[s
     """Return the sketch in a Mermaid or Markdown text. It has no steps if the text holds none."""
     if not re.search(r"(?i)journey|flowchart|graph|-:? ?\||\| ?:?-", text):
         return Sketch()
-    lines = [" ".join(line.split()) for line in re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))]
-    blocks = [*_find_diagrams(lines, actors), *_find_tables(lines, columns)]
+    typed = [" ".join(line.split()) for line in re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))]
+    # A blank line ends a table, unlike a line inside a comment, so it is kept apart as a space.
+    remaining = strip_comments("\n".join(line or " " for line in typed)).split("\n")
+    lines = [line.strip() for line in remaining]
+    uncommented = {number: line.strip() for number, line in enumerate(remaining) if line}
+    blocks = [*_find_diagrams(lines, actors), *_find_tables(uncommented, columns)]
     blocks = [block for block in blocks if block.sketch.steps]
     if not blocks:
         return Sketch()
@@ -108,7 +112,7 @@ def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[s
     sketch, used = best.sketch, set(best.used)
     for number in range(best.lines.start) if not sketch.title else ():
         if not sketch.title and (title := re.fullmatch(r"(?:title:|#) (.+)", lines[number])):
-            sketch.title = _to_plain(title[1]).strip("\"'")
+            sketch.title = strip_markup(title[1]).strip("\"'")
             used.add(number)
     for other in blocks:
         if other is not best and used.isdisjoint(other.lines):
@@ -116,14 +120,14 @@ def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[s
             name = other.sketch.title or other.sketch.steps[0].name
             sketch.unused.append(Note(name_lines(other.lines[0], other.lines[-1]), name, reason))
             used.update(other.lines)
-    filled = (number for number, line in enumerate(lines) if line.strip("-") and not _FENCE.fullmatch(line))
+    filled = (number for number, line in enumerate(typed) if line.strip("-") and not _FENCE.fullmatch(line))
     # Prose and styles are named by the block, but a line that was meant as part of the sketch by itself.
     for _key, run in groupby(
         filled, lambda n: -1 if n not in used and (n not in best.lines or _STYLE.match(lines[n])) else n
     ):
         if (numbers := [*run])[0] not in used:
             sketch.unused.append(
-                Note(name_lines(numbers[0], numbers[-1]), " ".join(lines[n] for n in numbers))
+                Note(name_lines(numbers[0], numbers[-1]), " ".join(typed[n] for n in numbers))
             )
     return sketch
 
@@ -146,27 +150,26 @@ def _find_diagrams(lines: Sequence[str], actors: Collection[str]) -> Iterator[_B
             yield _Block(sketch, range(first, max(body) + 1), used, inf if start[1] else _FLOWCHART_RANK)
 
 
-def _find_tables(lines: Sequence[str], columns: Mapping[str, str]) -> Iterator[_Block]:
+def _find_tables(lines: Mapping[int, str], columns: Mapping[str, str]) -> Iterator[_Block]:
     """Yield the Markdown tables in a text. Those with the same headings count as one."""
     tables: dict[str, list[int]] = {}
-    for has_bars, run in groupby((n for n, line in enumerate(lines)), lambda n: "|" in lines[n]):
+    for has_bars, run in groupby(lines, lambda n: "|" in lines[n]):
         numbers = [*run]
         if has_bars and any(_RULE.fullmatch(lines[n]) for n in numbers[1:3]):
             tables.setdefault(lines[numbers[0]], []).extend(numbers)
     for numbers in tables.values():
         kept = [n for n in numbers if not _RULE.fullmatch(lines[n])]
         rows = [
-            [*map(_to_plain, re.split(r"(?<!\\)\|", lines[n].removeprefix("|").removesuffix("|")))]
+            [*map(strip_markup, re.split(r"(?<!\\)\|", lines[n].removeprefix("|").removesuffix("|")))]
             for n in kept
         ]
         sketch, _score = read_step_table(Grid(_pad(rows), kept), columns)
+        sketch.unused += [
+            Note(name_lines(n, n), lines[n], lazy_format("crossed out"))
+            for n, row in zip(kept, rows, strict=True)
+            if not any(row) and any(isinstance(cell, CrossedOutCell) for cell in row)
+        ]
         yield _Block(sketch, range(numbers[0], numbers[-1] + 1), {*numbers}, len(sketch.columns))
-
-
-def _to_plain(cell: str) -> str:
-    """Return the text of a Markdown cell without its markup."""
-    cell = re.sub(r"(\*\*|`)(.+?)\1|^\s*([*_]+)(.+?)\3\s*$", r"\2\4", re.sub(r"(?i)<br ?/?>", " ", cell))
-    return " ".join(html.unescape(re.sub(r"\[([^\]]+)\]\(\S+\)", r"\1", cell)).replace(r"\|", "|").split())
 
 
 def _pad(rows: Sequence[list[str]]) -> list[list[str]]:
@@ -178,11 +181,7 @@ def _pad(rows: Sequence[list[str]]) -> list[list[str]]:
 def _to_text(cell: Cell) -> str:
     if isinstance(cell, datetime) and cell.year <= 1904:  # a duration, which Excel counts from its epoch
         cell = cell.time()
-    return (
-        f"{cell:.12g}"
-        if isinstance(cell, float)
-        else " ".join(normalise_text(format_cell(cell) or "").split())
-    )
+    return f"{cell:.12g}" if isinstance(cell, float) else to_cell(normalise_text(format_cell(cell) or ""))
 
 
 def _read_sheets(path: Path, columns: Mapping[str, str]) -> tuple[Sketch, set[str]]:
@@ -191,6 +190,8 @@ def _read_sheets(path: Path, columns: Mapping[str, str]) -> tuple[Sketch, set[st
     grids = {
         name: _pad([[*map(_to_text, row)] for row in sheet[:_MAX_ROWS]]) for name, sheet in sheets.items()
     }
+    if path.suffix.lower() == ".md":  # a table that lacks the rule under its headings
+        grids = {name: _strip_markdown(rows) for name, rows in grids.items()}
     crossed_out = _restore_layout(path, grids) if detect_file_kind(path) == "workbook" else {}
     headings = {cell for rows in grids.values() for row in rows[:50] for cell in row[:50] if cell}
     found = {name: read_step_table(Grid(rows), columns) for name, rows in grids.items()}
@@ -212,29 +213,34 @@ def _read_sheets(path: Path, columns: Mapping[str, str]) -> tuple[Sketch, set[st
     return replace(sketch, unused=[*sketch.unused, *crossed_out.get(best, ()), *others]), headings
 
 
+def _strip_markdown(rows: list[list[str]]) -> list[list[str]]:
+    lines = strip_comments("\n".join(map("\t".join, rows))).split("\n")
+    return _pad([[*map(strip_markup, line.split("\t"))] for line in lines])
+
+
 def _restore_layout(path: Path, grids: dict[str, list[list[str]]]) -> dict[str, list[Note]]:
     """Move a workbook's cells to their places and fill the merged ones. Return those that are crossed out."""
     from python_calamine import CalamineWorkbook
 
     with path.open("rb") as stream:
         book = CalamineWorkbook.from_filelike(stream)
-    crossed_out = {}
+    crossed_out: dict[str, list[Note]] = {}
     for name in grids.keys() & book.sheet_names:
         sheet = book.get_sheet_by_name(name)
         top, left = (min(offset, _MAX_ROWS) for offset in sheet.start or (0, 0))
-        crossed_out[name] = [
-            Note(lazy_format("row {number}", number=number), ", ".join(texts), lazy_format("crossed out"))
-            for number, (typed, kept) in enumerate(
-                zip(sheet.to_python(nrows=_MAX_ROWS), grids[name], strict=False), top + 1
-            )
-            if (
-                texts := [
-                    _to_text(cell) if isinstance(cell, float) else str(cell)
-                    for cell, text in zip(typed, kept, strict=False)
-                    if str(cell).strip() and not text
-                ]
-            )
-        ]
+        for number, (typed, kept) in enumerate(
+            zip(sheet.to_python(nrows=_MAX_ROWS), grids[name], strict=False), top + 1
+        ):
+            texts = []
+            for at, (cell, text) in enumerate(zip(typed, kept, strict=False)):
+                if str(cell).strip() and not text:
+                    kept[at] = CrossedOutCell()
+                    texts.append(_to_text(cell) if isinstance(cell, float) else str(cell))
+            if texts:
+                place = lazy_format("row {number}", number=number)
+                crossed_out.setdefault(name, []).append(
+                    Note(place, ", ".join(texts), lazy_format("crossed out"))
+                )
         rows = grids[name] = _pad([[]] * top + [[""] * left + row for row in grids[name]])
         for (first, start), (last, end) in sheet.merged_cell_ranges or ():
             places = [

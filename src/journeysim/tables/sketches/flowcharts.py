@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from itertools import product
+
+import yaml
 
 from journeysim.language import _, lazy_format
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.journeys import decode_entities
+from journeysim.tables.sketches.markup import TAG
 from journeysim.tables.sketches.model import (
     Link,
     Note,
@@ -23,7 +26,7 @@ from journeysim.tables.sketches.model import (
 from journeysim.tables.sketches.values import parse_link, split_duration
 
 _NODE = re.compile(
-    r"\s*(?P<id>\w+(?:[-.]\w+)*) ?(?:"
+    r"\s*(?P<id>\w+(?:[-.&'/+#$*!?]\w+)*[?？!]?) ?(?:"
     + "|".join(
         rf"{re.escape(left)}((?:\"[^\"]*\"|[^\"])*?){right}"
         for left, right in (
@@ -43,6 +46,14 @@ _SUBGRAPH = re.compile(r"subgraph (?:([^\s\[]+) ?\[(.*)\]|(.*))")
 _OTHER_KEYWORD = re.compile(
     r"(style|classDef|class|linkStyle|click|direction) (?![-=&])|\w+@\{ ?(animat|curve)"
 )
+_ARROW_AT_END = re.compile(r"(?:--[->]|==>|\.->|&)\s*(?:\|[^|]*\|)?$")
+_ASIDE = re.compile(r"(?<=[(（\n,，:：])[^()（）\n,，:：]+|^[^\n:：]+(?=[:：])")
+_ACTOR_PLACES = (
+    r"^([^\n,，:：]+)[:：]",
+    r"[(（][\s,，]*([^()（）,，]+?)[\s,，]*[)）]",
+    r"[\n:：]\s*([^a-z\s][^\n,，:：]*)$",  # a small letter would continue the sentence
+)
+_MAX_STATEMENT_LINES = 8
 _MAX_FOLDED_LINKS = 20
 _MAX_NODES = 1000
 """The size from which a chart is not worked through, because it has too many steps in any case."""
@@ -51,49 +62,93 @@ _INSTANT = WrittenDuration(0)
 
 def read_flowchart(lines: Mapping[int, str], named: Collection[str]) -> tuple[Sketch, set[int]]:
     """Return the steps in the numbered lines that follow ``flowchart``, and the numbers of the lines used."""
-    chart, used, pending = _Chart(), set[int](), dict[int, str]()
-    for number, line in lines.items():
-        pending[number] = line
-        text = "<br>".join(pending.values())
-        if (
-            text.count('"') % 2
-            and "%%" not in line
-            and any('"' in lines.get(number + n, "") for n in (1, 2, 3))
-        ):
-            continue  # a label goes on in the next line
+    chart, used = _Chart(), set[int]()
+    for numbers, text in _join_lines(lines):
         statements = [part.strip() for part in _STATEMENT.findall(text) if part.strip()]
         left = [statement for statement in statements if not chart.read(statement)]
         if left != statements:
-            used.update(pending)
-            chart.sketch.unused += [Note(name_lines(min(pending), number), part) for part in left]
-        pending.clear()
+            used.update(numbers)
+            chart.sketch.unused += [Note(name_lines(numbers[0], numbers[-1]), part) for part in left]
     return (chart.build(named), used) if chart.arrows else (Sketch(), set())
+
+
+def _join_lines(lines: Mapping[int, str]) -> Iterator[tuple[list[int], str]]:
+    """Yield each line with its number, joined with those in which its label or its arrow goes on."""
+    numbers = [*lines]
+    while numbers:
+        text, count = lines[numbers[0]], 1
+        while count < len(numbers) and "%%" not in text:
+            ahead = [lines[number] for number in numbers[count : count + _MAX_STATEMENT_LINES]]
+            lengths = (n for n in range(len(ahead) + 1) if _is_closed("".join([text, *ahead[:n]])))
+            if length := next(lengths, 0):
+                text, count = "<br>".join([text, *ahead[:length]]), count + length
+            elif ahead[0] != "end" and (
+                _ARROW_AT_END.search(text) or ahead[0].startswith(("-->", "-- ", "==", "-."))
+            ):
+                text, count = f"{text} {ahead[0]}", count + 1
+            else:
+                break
+        yield numbers[:count], text
+        del numbers[:count]
+
+
+def _is_closed(text: str) -> bool:
+    """Return whether a text closes every quote and bracket that it opens."""
+    bare = re.sub(r'"[^"]*"', "", text)
+    return '"' not in bare and all(
+        bare.count(left) <= bare.count(right) for left, right in ("[]", "()", "{}")
+    )
+
+
+def _parse_settings(text: str) -> dict[str, str]:
+    """Return the YAML inside a node's ``@{...}``, or nothing if it is faulty."""
+    entries = re.sub(r",?<br>(?=\w+:|$)", ", ", text).strip(", ")
+    entries = re.sub(r"\b(shape|label):(?! )", r"\1: ", entries)
+    try:
+        settings = yaml.load(f"{{{entries}}}", yaml.BaseLoader)  # noqa: S506 -- only texts
+    except (yaml.YAMLError, RecursionError):
+        return {}
+    return {key: value for key, value in settings.items() if isinstance(value, str)}
 
 
 def _to_plain(label: str) -> str:
     """Return a label without quotes and markup. Its line breaks become newlines."""
     label = re.sub(r"(?i)<br ?/?>|\\n", "\n", label.strip().strip('"`'))
-    return decode_entities(re.sub(r"</?[a-z]+>|\*\*|fa[bsr]?:fa-[\w-]+", "", label)).strip()
+    return decode_entities(re.sub(r"\*\*|fa[bsr]?:fa-[\w-]+", "", TAG.sub("", label))).strip()
 
 
 def _parse_node(label: str, named: Collection[str]) -> Step:
     """Return the step for a label, which can give an actor and a duration: ``Clerk: checks (5 min)``."""
     step, name = Step(""), label
-    for part in re.findall(r"(?<=[(（\n,，:：])[^()（）\n,，:：]+|^[^\n:：]+(?=[:：])", label):
-        duration, rest = split_duration(part.strip())
+    for part in _ASIDE.finditer(label):
+        duration, rest = split_duration(part[0].strip())
         if duration and not rest and not step.duration:
-            step.duration = duration
-        elif not step.actors and (
-            part.strip().casefold() in named
-            or (words.is_actor(part.strip()) and len(part.split()) <= 2)
-            or (words.PRODUCT.search(part) and len(part.split()) == 1)
-        ):
-            step.actors = (part.strip(),)
-        else:
-            continue
-        name = re.sub(r"[(（][\s,，]*[)）]", "", name.replace(part, "", 1)).strip(" \n,，:：")
+            step.duration, name = duration, _cut_out(part)
+    # After a comma, a word is an item of a list, except in "Checks, Clerk, 5 min".
+    after_comma = (
+        [r"[,，]([^,，]+)$"]
+        if step.duration and len(re.findall("[,，]", label)) == 2 > name.count(",")
+        else []
+    )
+    for part in (part for place in (*_ACTOR_PLACES, *after_comma) for part in re.finditer(place, name)):
+        if _is_actor(part[1].strip(), named):
+            step.actors, name = (part[1].strip(),), _cut_out(part)
+            break
     step.name = " ".join((name or label).split())
     return step
+
+
+def _cut_out(part: re.Match[str]) -> str:
+    """Return a label without one part, and without the brackets and commas that this leaves over."""
+    rest = part.string[: part.start()] + part.string[part.end() :]
+    return re.sub(r"[(（][\s,，]*[)）]|[,，]\s*(?=[,，)）])|(?<=[(（])[,，]\s*", "", rest).strip(" \n,，:：")
+
+
+def _is_actor(text: str, named: Collection[str]) -> bool:
+    """Return whether a part of a label is just the name of an actor, unlike "via Web"."""
+    is_name = len(text.split()) <= 2 and not re.match(r"(?i)(via|by|on|in|at|to|from|with|or|and) ", text)
+    is_product = words.PRODUCT.search(text) and " " not in text
+    return text.casefold() in named or bool(is_product) or (is_name and words.is_actor(text))
 
 
 class _Chart:
@@ -136,10 +191,11 @@ class _Chart:
         for node in (node for group in groups for node in group):
             name, label = node["id"], next(filter(None, node.groups()[1:]), "")
             shape = node.string[node.end("id") : node.end()].lstrip()
-            if re.match(r"\{(?!\{)|@.*shape: *(diam|decision|question)", shape):
-                self._decisions.add(name)
             if shape.startswith("@"):
-                label = "".join(re.findall(r'label: *("[^"]*"|[^,]*)', label))
+                settings = _parse_settings(label)
+                shape, label = settings.get("shape", ""), settings.get("label", "" if settings else label)
+            if re.match(r"\{(?!\{)|diam|decision|question", shape):
+                self._decisions.add(name)
             earlier = self._labels.get(name, name)
             self._labels[name] = _to_plain(label) or earlier
             if earlier not in (name, self._labels[name]):
@@ -162,15 +218,7 @@ class _Chart:
         }
         decisions = {steps[name] for name in self._decisions & steps.keys() if not steps[name].actors}
         members = self._apply_subgraphs(steps, named)
-        for source, target, label in self.arrows:
-            # An arrow at a subgraph leaves its last node or enters its first.
-            sources, targets = (
-                members.get(name, [steps[name]] if name in steps else []) for name in (source, target)
-            )
-            if sources and targets:
-                sources[-1].links.append(parse_link(targets[0], label))
-            else:
-                self.sketch.unused.append(Note(f"{source} → {target}", label))
+        self._link({name: [step] for name, step in steps.items()} | members)
         nodes = [*steps.values()]
         if not 0 < len(nodes) <= _MAX_NODES:
             return replace(self.sketch, steps=nodes)
@@ -198,11 +246,28 @@ class _Chart:
         self.sketch.steps = _sort_by_flow(nodes)
         return self.sketch
 
+    def _link(self, members: Mapping[str, list[Step]]) -> None:
+        """Turn the arrows into links, given the steps for which each node and subgraph stands."""
+        forward = [(members[source], members[target]) for source, target, _label in self.arrows]
+        backward = [(targets, sources) for sources, targets in forward]
+        for (source, target, label), (sources, targets) in zip(self.arrows, forward, strict=True):
+            if not (sources and targets):
+                self.sketch.unused.append(Note(f"{source} → {target}", label))
+                continue
+            entry = (_list_loose_ends(targets, backward) or targets)[0]
+            exits = _list_loose_ends(sources, forward) or sources[-1:]
+            onward = [
+                step for step in exits if not (words.LOSS.search(step.name) or words.END.fullmatch(step.name))
+            ]
+            for step in onward or exits:
+                step.links.append(parse_link(entry, label))
+
     def _apply_subgraphs(self, steps: Mapping[str, Step], named: Collection[str]) -> dict[str, list[Step]]:
         """Make each subgraph an actor's lane or a stage, and return its steps by its id."""
         titles = [title for title, _nodes in self._subgraphs.values()]
         are_lanes = any(words.CUSTOMER.fullmatch(title) or title.casefold() in named for title in titles)
         members, claimed = dict[str, list[Step]](), dict[str, str]()
+        lanes: dict[Step, str] = {}
         for name, (title, nodes) in self._subgraphs.items():
             # As in Mermaid, a node belongs to the first subgraph that mentions it, and to those inside that.
             own = [
@@ -214,10 +279,16 @@ class _Chart:
             for step in members[name]:
                 if words.BACK_OFFICE.search(title):
                     step.is_back_office = True
-                elif are_lanes or words.is_actor(title):
-                    step.actors = (*dict.fromkeys((*(step.actors or ()), title)),)
+                elif (
+                    (are_lanes and step not in lanes)
+                    or words.is_actor(title)
+                    or (step in lanes and words.PERSON.search(title))
+                ):
+                    lanes[step] = title  # the innermost comes last
                 else:
                     step.texts["stage"] = " / ".join(filter(None, (step.texts.get("stage"), title)))
+        for step, lane in lanes.items():
+            step.actors = (*dict.fromkeys((*(step.actors or ()), lane)),)
         return members
 
     def _is_inside(self, inner: str, outer: str) -> bool:
@@ -239,6 +310,18 @@ class _Chart:
             Note(", ".join(node.name for node in entries), "", lazy_format("customers begin at any of these"))
         )
         return Step(_("Start"), (), _INSTANT, links=[*map(Link, entries)])
+
+
+def _list_loose_ends(group: list[Step], arrows: list[tuple[list[Step], list[Step]]]) -> list[Step]:
+    """Return the steps of a subgraph that no arrow leaves or, failing that, no arrow within it."""
+    if len(group) == 1:
+        return group
+    own = [(sources, targets) for sources, targets in arrows if {*sources} < {*group}]
+    linked = {step for sources, _targets in own for step in sources}
+    linked_within = {step for sources, targets in own if {*targets} <= {*group} for step in sources}
+    return [step for step in group if step not in linked] or [
+        step for step in group if step not in linked_within
+    ]
 
 
 def _sort_by_flow(nodes: list[Step]) -> list[Step]:

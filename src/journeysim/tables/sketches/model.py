@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from journeysim.language import lazy_format
 
@@ -18,6 +18,8 @@ class WrittenDuration(NamedTuple):
     minutes: float
     is_guess: bool = False  # whether it was written as a range, or with other words
     in_working_days: bool = False
+    spread_min: float = 0.0  # half the width of a range, of which ``minutes`` is the middle
+    kind: Literal["", "queue", "delay"] = ""  # what a wait is, if its words or the user say so
 
 
 class Note(NamedTuple):
@@ -50,6 +52,7 @@ class Step:
     wait_after: WrittenDuration | None = None
     queue_wait: WrittenDuration | None = None  # a wait that can be a queue or a delay
     is_back_office: bool = False
+    has_queue: bool = False  # whether the sketch shows customers waiting for the staff
     texts: dict[str, str] = field(default_factory=dict)  # by role, such as ``stage`` or ``feeling``
     links: list[Link] = field(default_factory=list, repr=False)  # without any, the journey ends here
     remarks: dict[str, str] = field(default_factory=dict)  # what a map has no key for, by heading
@@ -95,9 +98,13 @@ class Sketch:
 def add_durations(*durations: WrittenDuration | None) -> WrittenDuration | None:
     """Return the sum of some durations, or None if it is 0. Working days stay so only among themselves."""
     parts = [part for part in durations if part and part.minutes]
+    if len(parts) < 2:
+        return next(iter(parts), None)
     kinds = {part.in_working_days for part in parts}
     is_guess = len(kinds) > 1 or any(part.is_guess for part in parts)
-    return WrittenDuration(sum(part.minutes for part in parts), is_guess, all(kinds)) if parts else None
+    return WrittenDuration(
+        sum(part.minutes for part in parts), is_guess, all(kinds), sum(part.spread_min for part in parts)
+    )
 
 
 def list_reachable(starts: Iterable[Step]) -> list[Step]:

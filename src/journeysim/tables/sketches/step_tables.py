@@ -11,6 +11,7 @@ from journeysim.language import lazy_format
 from journeysim.tables.plain_text import BLANK_MARKERS
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.headings import match_headings, settle_roles
+from journeysim.tables.sketches.markup import CrossedOutCell, list_lines
 from journeysim.tables.sketches.model import (
     Link,
     Note,
@@ -20,7 +21,8 @@ from journeysim.tables.sketches.model import (
     list_reachable,
     name_lines,
 )
-from journeysim.tables.sketches.values import find_unit_min, parse_duration, parse_link
+from journeysim.tables.sketches.next_steps import parse_next
+from journeysim.tables.sketches.values import find_unit_min, parse_duration
 from journeysim.units import MINUTES_PER_DAY
 
 MAX_STEPS = 200
@@ -115,7 +117,7 @@ def read_step_table(grid: Grid, given: Mapping[str, str]) -> tuple[Sketch, int]:
             continue
         chosen = [index for index, heading in enumerate(header) if heading.casefold() in given]
         guessed = settle_roles(roles, [*zip(header, *body, strict=True)], chosen, is_turned=table.is_turned)
-        if "step" in roles and (sketch := _TableReader(table, top, header, roles).read()).steps:
+        if "step" in roles and (sketch := _TableReader(table, top, header, roles, chosen).read()).steps:
             if guessed is not None:
                 reason = lazy_format("taken for the stages")
                 sketch.guesses.append(Note(table.name_column(guessed), header[guessed], reason))
@@ -131,14 +133,17 @@ def _is_left_alone(step: Step) -> bool:
     return bool(following and not step.is_back_office) and bool(
         add_durations(*delays)
         or any(time and time.minutes >= MINUTES_PER_DAY for time in times)
-        or (words.WAITING.search(step.name) and not words.QUEUEING.search(step.name))
+        or (words.WAITING.search(step.name) and not words.is_queueing(step.name))
     )
 
 
 class _TableReader:
     """A reader of the rows under known headings, which names all that it passes over."""
 
-    def __init__(self, grid: Grid, top: int, header: Sequence[str], roles: Mapping[str, int]) -> None:
+    def __init__(
+        self, grid: Grid, top: int, header: Sequence[str], roles: Mapping[str, int], chosen: Sequence[int]
+    ) -> None:
+        self._chosen = chosen  # the columns whose roles the user gave
         self._grid, self._top, self._header, self._roles = grid, top, header, roles
         self._sketch = Sketch(
             columns={role: header[at] or grid.name_column(at) for role, at in roles.items()}
@@ -161,7 +166,8 @@ class _TableReader:
             if is_heading:
                 own = [cell for cell in own if cell not in self._header]
             is_total = any(map(_TOTALS.fullmatch, (row[self._roles["step"]], *own[:1])))
-            if own and (is_heading or is_total or number > end or not self._read_row(number)):
+            is_deleted = isinstance(row[self._roles["step"]], CrossedOutCell)
+            if own and (is_heading or is_total or is_deleted or number > end or not self._read_row(number)):
                 sketch.unused.append(Note(self._grid.name_row(number), ", ".join(own)))
         stages = {step.texts["stage"] for step in sketch.steps}
         sketch.unused += [row for row in self._stage_rows if row.text not in stages]
@@ -258,12 +264,17 @@ class _TableReader:
                 if re.search(r"\d ?[^\W\d]+$", text):  # an unknown unit, which is hardly minutes
                     return False
                 duration = duration._replace(is_guess=True)
+            if role in ("wait", "wait_after") and self._roles[role] in self._chosen:
+                duration = duration._replace(kind="delay")
             setattr(step, _DURATION_FIELDS[role], duration)
             step.remarks |= {heading: text} if duration.is_guess else {}
         elif role == "who" and _UNKNOWN.fullmatch(text):
             return False
         elif role == "who":
-            actors = re.split(r"(?i)(?<!\bn)/|[,;+，、；](?![^(（]*[)）])| & | and | or ", text)
+            actors = re.split(
+                r"(?i)(?<!\bn)/|[,;+，、；](?![^(（]*[)）])| & | and | or ",
+                words.join_actor_lines(list_lines(text)),
+            )
             step.actors = words.list_actors(actors)
         elif role in ("back_office", "front_office"):
             return self._read_lane(step, role, cells)
@@ -288,9 +299,15 @@ class _TableReader:
     def _link_steps(self) -> None:
         """Link each step to those that its cell names, or else to the one below it."""
         steps = self._sketch.steps
+        numbered = {
+            cells.get("number", str(count)).rstrip("."): step
+            for count, (step, (_, cells)) in enumerate(self._cells.items(), 1)
+        }
         for step, (number, cells) in self._cells.items():
             step.links = (
-                self._parse_next(cells["next"]) if "next" in cells and len(steps) <= MAX_STEPS else []
+                parse_next(cells["next"], steps, numbered)
+                if "next" in cells and len(steps) <= MAX_STEPS
+                else []
             )
             if "next" in cells and not step.links:
                 self._pass_over(step, number, self._roles["next"])
@@ -329,36 +346,3 @@ class _TableReader:
                 self._sketch.guesses.append(
                     Note(work.name, "", lazy_format("done while the customer is away"))
                 )
-
-    def _parse_next(self, text: str) -> list[Link]:
-        """Return the links in a cell such as ``Sign 70%, End 30%``, or none if a part of it names no step."""
-        steps = self._sketch.steps
-        named = {step.name.casefold(): step for step in reversed(steps)}
-        numbered = {
-            cells.get("number", str(count)).rstrip("."): step
-            for count, (step, (_, cells)) in enumerate(self._cells.items(), 1)
-        }
-        # A name in Latin letters must be a whole word, whereas Chinese needs no space before a share.
-        name = "|".join(
-            rf"(?<![a-z\d]){re.escape(each)}(?![a-z\d])" if each.isascii() else re.escape(each)
-            for each in sorted(named, key=len, reverse=True)
-        )
-        if text.casefold() not in named:
-            text = re.sub(r" or |(?<=%) (?=\D+\d+ ?%)", ";", text)
-        links = []
-        for part in re.findall(rf"(?i)(?:{name}|\([^)]*\)|（[^）]*）|\d,\d+ ?%|[^,;，；、/|])+", text):
-            found = "".join(re.findall(f"(?i){name}", part)[-1:])
-            link = parse_link(named.get(found.casefold()), "".join(part.rsplit(found or "\0", 1)).strip())
-            number = re.fullmatch(r"(?i)(.*?)\W*(?:(?:step|步骤|第) ?)?([a-z]?[\d.]*\d)步?\W*", link.label)
-            if not link.to and number and number[2] in numbered:
-                link = replace(link, to=numbered[number[2]], label=number[1])
-            elif not link.to and words.END.fullmatch(re.split(r"\W", link.label)[-1]):
-                link = replace(link, label=words.END.sub("", link.label).strip(" :：-→>"))
-            elif (
-                not link.to
-                and part.strip()
-                and not (words.LOSS.search(link.label) and len(link.label.split()) <= 2)
-            ):
-                return []
-            links += [link] if part.strip() else []
-        return links

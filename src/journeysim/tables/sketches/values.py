@@ -20,7 +20,9 @@ _UNIT_MINUTES = (
 )
 _WORKING = "(?:working|business|work) ?(?=day)|(?:werk|arbeits)(?=tag)|工作(?=日)"
 _NUMBER = r"\d+(?:[.,]\d+)*"
-_RANGE = rf"({_NUMBER})(?:\s*(?:[-–~至到]|to)\s*({_NUMBER}))?"
+_TO = r"\s*(?:[-–—~～〜至到或]|\b(?:to|or|bis)\b)\s*"
+_RANGE = rf"{_NUMBER}(?:{_TO}{_NUMBER})?"
+_TIMES = re.compile(r"(\d+) ?(?:[x×*]|times) ?(?=\d)|(?<![a-z])[x×*] ?(\d+)$")
 _UNIT = rf" ?个?(?:{_WORKING})?(?:{'|'.join(unit for unit, _ in _UNIT_MINUTES)})(?![a-z])\.? ?"
 _EXACT = re.compile(rf"{_NUMBER}|\d+:\d\d:\d\d|(?:{_NUMBER}{_UNIT})+\d*")
 """A duration that has nothing but numbers and units. Any other is marked as a guess."""
@@ -79,7 +81,8 @@ def find_unit_min(text: str) -> float | None:
 def parse_duration(text: str, heading: str = "") -> WrittenDuration | None:
     """Parse a duration such as ``8``, ``0:08:00``, ``1 h 30 min`` or ``5-10``, which gives the midpoint.
 
-    A bare number has the unit that its heading names, or else is in minutes.
+    A bare number has the unit that its heading names, or else is in minutes. The result is None unless the
+    numbers form one duration, a multiple such as ``2 x 15 min``, a sum or a range.
     """
     typed = normalize("NFKC", text).lower()
     text = _write_in_digits(
@@ -87,17 +90,41 @@ def parse_duration(text: str, heading: str = "") -> WrittenDuration | None:
     )
     if clock := re.fullmatch(r"(?:(\d+):)?(\d+):(\d\d)", text):
         return WrittenDuration(int(clock[1] or 0) * 60 + int(clock[2]) + int(clock[3]) / 60, not clock[1])
-    amounts, unit_min = list[float](), find_unit_min(heading) or 1
-    for low, high, words in () if _NO_DURATION.search(text) else re.findall(rf"{_RANGE}(\D*)", text):
-        ends = [float(normalise_number(end, ".") or "nan") for end in (low, high or low)]
-        unit_min = find_unit_min(words) or (unit_min / 60 if amounts and unit_min in (1, 60) else unit_min)
-        amounts.append(sum(ends) / 2 * unit_min)
-    if not amounts or not sum(amounts) >= 0:
+    times = _TIMES.search(text)
+    ends = _parse_ends(_TIMES.sub("", text, count=1), find_unit_min(heading) or 1)
+    if not ends or _NO_DURATION.search(text) or (times and "+" in text):
         return None
-    # Parts add up only if they shrink, as hours and minutes do. Otherwise they are the ends of a range.
-    minutes = sum(amounts) / (len(amounts) if amounts[-1] >= amounts[0] else 1)
+    low, high = (end * (int(times[1] or times[2]) if times else 1) for end in (ends[0], ends[-1]))
     is_working = re.search(_WORKING, text if find_unit_min(text) else heading.lower())
-    return WrittenDuration(minutes, not _EXACT.fullmatch(typed), bool(is_working))
+    duration = WrittenDuration(
+        (low + high) / 2, not _EXACT.fullmatch(typed), bool(is_working), (high - low) / 2
+    )
+    return (
+        duration._replace(kind="queue")
+        if re.search("hold|queu|in line|排队", f"{text} {heading.lower()}")
+        else duration
+    )
+
+
+def _parse_ends(text: str, usual_unit_min: float) -> list[float]:
+    """Return the minutes of a duration or of both ends of a range, or nothing if the numbers are neither."""
+    parts = re.findall(rf"({_NUMBER})(\D*)", re.sub(r"(between .*?) and ", r"\1 to ", text))
+    units = [find_unit_min(words) for _number, words in parts]
+    ends, before, unit_min = list[float](), "", 0.0
+    for at, (number, words) in enumerate(parts):
+        earlier_unit_min = unit_min
+        unit_min = next(filter(None, units[at:]), unit_min or usual_unit_min)  # as in "1-2 days"
+        if not ends or re.fullmatch(rf"(?:{_UNIT})?{_TO}", before):
+            ends.append(0)
+        elif re.fullmatch(rf"{_UNIT}(?:,|and|零)? ?", before):  # a smaller part follows, as in "1 h 30"
+            unit_min = units[at] or earlier_unit_min / 60
+            if unit_min >= earlier_unit_min or not (units[at] or earlier_unit_min in (1, 60)):
+                return []
+        elif len(ends) > 1 or not re.fullmatch(rf"(?:{_UNIT})? ?\+ ?", before):
+            return []
+        ends[-1] += float(normalise_number(number, ".") or "nan") * unit_min
+        before = words
+    return ends if 0 < len(ends) <= 2 and ends[0] <= ends[-1] else []
 
 
 def _write_in_digits(text: str) -> str:
@@ -111,14 +138,17 @@ def _write_in_digits(text: str) -> str:
 
 def split_duration(text: str) -> tuple[WrittenDuration | None, str]:
     """Return the duration in a phrase such as ``if approved, after 3 days``, and the other words."""
+    amount = rf"(?:{_RANGE}{_UNIT})+"
+    span = rf"(?:\d+ ?[x×*] ?)?{amount}(?:{_TO}{amount})?"
     phrase = re.compile(
-        rf"(?:(?:after|wait|about|in) |等待?|约|~)?((?:{_RANGE}{_UNIT})+)(?:later|后|左右)?", re.I
+        rf"(?:(?:after|wait|about|in) |等待?|约|~)?({span})(?:later|后|左右)?",
+        re.I,
     )
     if re.search("[<>=≤≥]", text):  # a condition, such as "age > 6 months"
         return None, text
     for spelling in (text, _write_in_digits(normalize("NFKC", text).lower())):
-        if found := phrase.search(spelling):
-            return parse_duration(found[1].strip()), spelling.replace(found[0], " ", 1).strip()
+        if (found := phrase.search(spelling)) and (duration := parse_duration(found[1].strip())):
+            return duration, spelling.replace(found[0], " ", 1).strip()
     return (parse_duration(text), "") if re.fullmatch("|".join(_PHRASES), text.lower()) else (None, text)
 
 

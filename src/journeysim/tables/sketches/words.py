@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
 
 
 def _compile(words: str, chinese: str, ending: str = "") -> re.Pattern[str]:
@@ -14,7 +15,7 @@ def _compile(words: str, chinese: str, ending: str = "") -> re.Pattern[str]:
 _LAST_WORD = r"(?: ?[(（].*| ?\d+| [a-z])?$"
 """The end of an actor's name. Its last word says what it is: a system administrator is no system."""
 
-NOBODY = _compile("self([- ]service)?|nobody|no one|none|n/?a|nan|null", "自助|无")
+NOBODY = _compile("(customer )?self([- ]service)?|nobody|no one|none|n/?a|nan|null", "(客户)?自助|无")
 ONESELF = _compile("(the )?customer|me|i|myself", "客户|顾客|本人|自己|我")
 CUSTOMER = _compile(
     "customer|client|citizen|patient|user|applicant|visitor|guest|passenger|student|caller|borrower|claimant"
@@ -29,7 +30,7 @@ SOFTWARE = _compile(
     "|(chat ?)?bot|api|crm|erp|sap|salesforce|database"
     "|db|back ?end|front ?end|gateway|engine|algorithm|ai|ivr|rpa|e-?mail|sms|browser|computer|online|automat"
     "(ic|ed|ion)|(online|mobile|internet) (banking|form)|(web|mail|app) server|sistema|système|aplicativo"
-    "|sitio|webseite|система|сайт",
+    "|(home|web ?)?page|notification|push|sitio|webseite|система|сайт",
     "系[统統]|[网網]站|官网|平台|程序|软件|网银|(手机|网上)银行|公众号|微信|短信|引擎|数据库|服务器|机器人|自动|システム|アプリ|시스템",
     _LAST_WORD,
 )
@@ -46,9 +47,19 @@ PERSON = re.compile(r"[a-z]{2}(er|or|ista?|ant|ian|eon|ee|man)s?$|^(Ma?c|D[ei]|L
 PRODUCT = re.compile(r"[a-z][A-Z]|\w\w\.(com|net|org|io|ai|app|gov|cn|de|uk)$")
 """The form of a product's name, such as DocuSign or gov.uk."""
 ONLINE = _compile(
-    "online|web|website|app|portal|internet|upload|e-?mail|sms|self[- ]service|automatic(ally)?",
-    "线上|在线|网上|网站|官网|网银|手机银行|小程序|微信|短信|上传|自助|自动",
+    "online|web|website|app|portal|internet|upload|e-?mail|sms|self[- ]service|automatic(ally)?"
+    r"|(home|web)page|(?<=\w )(page|screen)|(?<!on )(?<!on-)site$|browser|dashboard|mobile|smartphone|digital"
+    "|push|notification|message|^text$|newsletter|chatbot|whatsapp|wechat|social media|search engine|google"
+    "|download|click|log ?in|logs in|webseite|startseite",
+    "线上|在线|网上|网站|官网|网银|手机银行|小程序|微信|短信|上传|自助|自动"
+    "|[首网主]页|页面|页$|界面|手机端|公众号|邮件|推送|消息|下载|点击|登录",
 )
+ON_SCREEN = _compile(
+    "^(enter|type|fill|select|choose|pick|add|submit|confirm|accept|view|see|read|browse|search(es)?|compare"
+    "|pay|check ?out|sign up|register|create|set)",
+    "^(输入|填写|选择|提交|确认|查看|浏览|搜索|支付|注册|设置)",
+)
+"""What customers go on to do by themselves once they are online."""
 CHANNEL = _compile(
     "online|web|website|app|portal|e-?mail|sms|phone|hotline|branch|store|office|post|chat|social media",
     "线上|线下|网站|官网|网银|手机银行|小程序|微信|短信|电话|网点|门店|后台",
@@ -56,8 +67,10 @@ CHANNEL = _compile(
 BACK_OFFICE = _compile("back[- ]?(office|stage)|behind the scenes", "[后後][台臺]|幕后")
 WAITING = _compile("^a?wait(ing)?|^delay", "^等")
 QUEUEING = re.compile(
-    r"\b(queu(e|e?ing)|in line|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
-    r"|排队|候诊|叫号|^等[候待]区?$",
+    r"\b(queu(e|e?ing)(?!.*(ticket|number))|in line"
+    r"|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
+    r"|\bon hold\b|^hold(s|ing)?( for .*| the line)?$|warteschl|^warten$"
+    r"|排队(?!取号)|候诊|叫号|^等[候待](区|接[通听]|办理|人工)?$",
     re.IGNORECASE,
 )
 """The name of a step that is only the wait for the next one, unlike a wait for a result."""
@@ -74,6 +87,21 @@ LOSS = _compile(
 def is_actor(text: str) -> bool:
     """Return whether a text names the customer, software or a job."""
     return bool(ONESELF.fullmatch(text)) or any(kind.search(text) for kind in (CUSTOMER, SOFTWARE, JOB))
+
+
+def is_queueing(name: str) -> bool:
+    """Return whether a step's name says that the customer queues, or waits for an employee."""
+    return bool(QUEUEING.search(name) or (WAITING.search(name) and JOB.search(name)))
+
+
+def join_actor_lines(lines: Sequence[str]) -> str:
+    """Join the lines of a cell, with commas between actors but not within a name that is merely wrapped."""
+    text = lines[0]
+    for above, line in pairwise(lines):
+        goes_on = line[0].islower() and not above[0].islower()
+        is_other = ONESELF.fullmatch(line) or (is_actor(above) and not goes_on)
+        text += f"{',' if is_other else ' '}{line}"
+    return text
 
 
 def list_actors(names: Iterable[str]) -> tuple[str, ...]:
