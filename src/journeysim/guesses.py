@@ -51,7 +51,7 @@ _ATTRIBUTES = {
         "run.to_excel(file)": "to_xlsx",
         "journeysim.report.export(run, format, file)": "export to_parquet to_xes",
     },
-    "VariantComparison": {"the run of one variant, comparison[name]": "plot to_csv to_pandas npv table"},
+    "VariantComparison": {"the run of one variant, comparison[name]": "to_csv to_pandas npv table"},
 }
 """For the package and its main classes, what to use, and the names that people try instead."""
 

@@ -52,7 +52,7 @@ CONSTANTS = {
     "Contacts of one case at one moment": "branch.cases.same_day.MAX_STEPS",
     "Warm-up for cases, days": "branch.cases.warm_up.MAX_WARM_UP_DAYS",
     "Simulated days": "scenario.file_format.Days",
-    "Combinations of a grid": "scenario.options.MAX_GRID_SIZE",
+    "Combinations of a grid": "scenario.grid.MAX_GRID_SIZE",
     "Variants": "scenario.file_format._MAX_VARIANTS",
     "Months of a market or warm-up": "market.settings.MAX_MONTHS",
     "People in a market": "scenario.markets.MAX_MARKET_SIZE",

@@ -97,6 +97,7 @@ The run is saved under runs/. To extend it, repeat the command with more --repli
 Examples:
   journeysim run lunch-hour
   journeysim run city-branch --set staff.tellers.count=5 --replications 100
+  journeysim run city-branch --grid staff.tellers.count=3..6 -o sweep.png
   journeysim run lunch-hour --months 6 -o answer.xlsx
   journeysim run RUN --details                          # RUN is the folder of a run
   journeysim run RUN --table staff
@@ -202,7 +203,7 @@ An event log covers one replication of one option. Logs and tables of visits or 
 Examples:
   journeysim run city-branch --replications 2 --save-steps
   journeysim export RUN --format ocel --option Today --replication 2 -o log.ocel.json
-  journeysim export RUN --format csv --table metrics -o metrics.csv
+  journeysim export RUN --table summary -o summary.csv
 """,
     ),
     "check": (

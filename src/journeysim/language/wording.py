@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from string import Formatter
 from typing import Any, NamedTuple
@@ -28,12 +28,17 @@ class Noun(NamedTuple):
     @classmethod
     def from_singular(cls, singular: str) -> Noun:
         """Create a `Noun` from its singular form, deriving the plural by the usual English rules."""
-        head, separator, rest = singular.partition(" of ")  # as in "member of staff"
-        for ending, replacement in _PLURAL_ENDINGS:
-            plural, count = re.subn(f"{ending}$", replacement, head, count=1)
-            if count:
-                return cls(singular, plural + separator + rest)
-        return cls(singular, f"{head}s{separator}{rest}")
+        return cls(singular, _replace_ending(singular, _PLURAL_ENDINGS))
+
+
+def _replace_ending(noun: str, endings: Sequence[tuple[str, str]], flags: int = 0) -> str:
+    """Replace the first of some endings that a noun has."""
+    head, separator, rest = noun.partition(" of ")  # as in "member of staff"
+    for ending, replacement in endings:
+        changed, count = re.subn(f"{ending}$", replacement, head, count=1, flags=flags)
+        if count:
+            return changed + separator + rest
+    return noun
 
 
 _PLURAL_ENDINGS = (
@@ -42,7 +47,17 @@ _PLURAL_ENDINGS = (
     (r"([Ww]o)man", r"\1men"),
     (r"(?<=[^aeiouA-Z])y", "ies"),
     (r"(s|x|z|ch|sh)", r"\1es"),
+    ("", "s"),
 )
+_SINGULAR_ENDINGS = (
+    (r"(ss|us|is|ics|\b(sales|claims|loans|accounts|payments|operations|collections|services))", r"\1"),
+    (r"(p)eople", r"\1erson"),
+    (r"(wom|[sre]m)en", r"\1an"),
+    (r"(?<=[^aeiouk])ies", "y"),
+    (r"(ss|x|ch|sh)es", r"\1"),
+    (r"(?-i:s)", ""),
+)
+"""The first entry keeps words that are no plurals, and the names of departments."""
 _VOWEL_SOUND = re.compile(r"[AEFHILMNORSX](?![a-z])|(?i:(?!uni|u[rst][aeiou]|eu|one\b)[aeiou]|hour|heir)")
 """The start of a word that takes "an", including abbreviations such as "MRI" that are spelt out."""
 
@@ -100,6 +115,11 @@ class Wording:
     def get_label(self, name: str) -> str:
         """Return the display label for an identifier, or the identifier itself if it has no label."""
         return self.labels.get(_normalise_name(name), name) if self.labels else name
+
+    def to_singular(self, plural: str) -> str:
+        """Return the singular of an English name for staff, by the map's words or else the usual rules."""
+        own = {noun.plural: noun.singular for noun in self.words.values()}
+        return own.get(plural) or _replace_ending(plural, _SINGULAR_ENDINGS, re.IGNORECASE)
 
     def reword(self, message: str, language: str) -> str:
         """Replace the banking terms in a message template with the user's custom terms."""

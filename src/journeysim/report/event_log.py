@@ -13,7 +13,7 @@ import polars as pl
 from journeysim.answer import Run
 from journeysim.answer.replay import locate_run
 from journeysim.branch import UNSERVED_OUTCOME_NAMES
-from journeysim.errors import InputError, Problem, suggest_name
+from journeysim.errors import InputError, Problem, format_command, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import lazy_format
 from journeysim.market import OURS
@@ -239,9 +239,9 @@ def scan_steps(run: Run) -> pl.LazyFrame:
     """
     if not run.has_steps:
         problem = "this run did not save its steps, which the export needs"
-        hint = (
-            "save them with journeysim run SCENARIO --save-steps, using a different --runs-dir folder "
-            "from this run's"
+        hint = lazy_format(
+            "save them with journeysim run SCENARIO --save-steps, or export the results by option with {}",
+            format_command("export", run.folder or "RUN", "--table", "summary", "-o", "summary.csv"),
         )
         raise InputError.at(locate_run(run), problem, "", hint)
     if run.folder is None:

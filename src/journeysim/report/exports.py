@@ -26,7 +26,7 @@ from journeysim.answer.tables.by_name import (
     refuse_table,
 )
 from journeysim.branch import visits_from_steps
-from journeysim.errors import InputError, JourneySimError, Problem, suggest_name
+from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
 from journeysim.files import make_folder, replace_atomically
 from journeysim.journey import Journey
 from journeysim.language import gettext_noop, lazy_format
@@ -136,6 +136,19 @@ def export(
         return _export_csv(file, build_vidigi_table(log).lazy(), excel)
     write = {"xes": write_xes, "ocel": write_ocel}[to]
     return _write_atomically(file, lambda temporary: write(log, temporary))
+
+
+def infer_export_format(path: Path | None) -> str:
+    """Return the format that the ending of a file's name stands for, or raise `InputError`."""
+    name = "" if path is None else path.name.lower()
+    if matching := [to for to, ending in FORMATS.items() if name.endswith(ending)]:
+        return max(matching, key=lambda to: len(FORMATS[to]))
+    hint = lazy_format(
+        "add --format, or give -o a file name that ends in one of {}", ", ".join(FORMATS.values())
+    )
+    if name.endswith((".xlsx", ".html")):
+        hint = lazy_format("write this file with {}", format_command("report", "-o", str(path)))
+    raise InputError.at(str(path or "--format"), "the format of the export is not known", hint=hint)
 
 
 def check_export_options(to: str, **values: object) -> None:

@@ -41,6 +41,16 @@ def locate_cache_folder() -> Path:
     return folder / "journeysim" / "baselines"
 
 
+def claim_announcement() -> bool:
+    """Return True once for a cache folder that has entries, so that the user is told of it once."""
+    with contextlib.suppress(OSError, RuntimeError):
+        folder = locate_cache_folder()
+        if any(_ENTRY_NAME.fullmatch(path.name) for path in folder.iterdir()):
+            (folder / ".announced").touch(exist_ok=False)
+            return True
+    return False
+
+
 class FolderCache:
     """Archives in the user's cache folder, which several processes can use at once.
 

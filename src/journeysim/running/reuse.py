@@ -21,7 +21,13 @@ from journeysim.branch import Metric
 from journeysim.language import _, join_with_commas, translate_lazy, translate_name, translate_plural
 from journeysim.market import NPV_MONTHS, MarketOption
 from journeysim.market.projection.option_costs import BEFORE_COSTS, reapply_option_costs
-from journeysim.running.caches import MEMORY, Archives, get_limit_bytes
+from journeysim.running.caches import (
+    MEMORY,
+    Archives,
+    claim_announcement,
+    get_limit_bytes,
+    locate_cache_folder,
+)
 from journeysim.running.earlier_results import UNUSABLE, iter_earlier_results
 from journeysim.running.option_keys import compute_run_keys
 from journeysim.running.processes import is_on_cluster
@@ -47,6 +53,7 @@ class Reuse:
     runs_folder: Path | None  # None for a run that is not saved, which writes no cache either
     simulations: dict[str, int] = field(default_factory=dict)  # the reused replications, by option
     has_baseline: bool = False  # whether a stored baseline has saved a warm-up
+    uses_cache_folder: bool = False
 
     @classmethod
     def unless_disabled(cls, out: Path | None, *, is_wanted: bool) -> Reuse | None:
@@ -56,7 +63,18 @@ class Reuse:
         return cls(out.parent if out is not None and (out / "scenario.yaml").is_file() else out)
 
     def describe(self, switch: str) -> str:
-        """Return one line on what was reused, or nothing. ``switch`` is how to prevent it."""
+        """Return a line on a new cache and one on what was reused, if any. ``switch`` prevents both."""
+        return "\n".join(filter(None, (self._announce_cache(switch), self._describe_reused(switch))))
+
+    def _announce_cache(self, switch: str) -> str:
+        if not (self.uses_cache_folder and claim_announcement()):
+            return ""
+        return _(
+            "note: to speed up later runs, a cache of up to {size:,} MB is kept in {folder}; you can delete "
+            "it at any time ({switch} switches it off)"
+        ).format(size=get_limit_bytes() // 10**6, folder=locate_cache_folder(), switch=switch)
+
+    def _describe_reused(self, switch: str) -> str:
         if not self.simulations:
             return ""
         names, count = [*map(translate_name, self.simulations)], sum(self.simulations.values())
@@ -134,6 +152,7 @@ class EarlierRuns:
         """Keep a worker's new baselines, and return its result together with the options that it skipped."""
         if result.archives is not None:
             self._reuse.has_baseline |= result.archives.has_served
+            self._reuse.uses_cache_folder |= result.archives.in_transit is None
             for name, archive in (result.archives.in_transit or {}).items():
                 MEMORY.put(name, archive, len(archive))
         rows = self._pending.pop(result.chunk, None)

@@ -68,6 +68,32 @@ def has_variants(folder: Path) -> bool:
     return (folder / VARIANT_INDEX_FILE).is_file()
 
 
+def is_saved_run(folder: Path) -> bool:
+    """Return whether a folder is that of a run, with or without variants."""
+    return (folder / "run.json").is_file() or has_variants(folder)
+
+
+def locate_saved_run(folder: Path) -> Path:
+    """Return the only run inside a folder, or the folder itself if it is a run or holds none.
+
+    Raises
+    ------
+    InputError
+        If the folder holds several runs.
+    """
+    if is_saved_run(folder):
+        return folder
+    inside = sorted(
+        {file.parent for name in ("run.json", VARIANT_INDEX_FILE) for file in folder.glob(f"*/{name}")}
+    )
+    if len(inside) > 1:
+        problem = lazy_format("this folder holds {} runs", len(inside))
+        raise InputError.at(
+            str(folder), problem, hint=lazy_format("name one of them: {}", ", ".join(map(str, inside)))
+        )
+    return inside[0] if inside else folder
+
+
 def read_variant_index(folder: Path) -> VariantIndex | None:
     """Read the list of model variants in a saved run, or return None if there is no such list.
 

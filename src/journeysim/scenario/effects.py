@@ -29,6 +29,7 @@ from journeysim.journey import (
 )
 from journeysim.language import contains_message, gettext_noop, join_names, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
+from journeysim.scenario.grid import is_grid_name
 from journeysim.scenario.key_uses import (
     DESCRIPTIVE,
     NO_STORIES_REASON,
@@ -36,7 +37,6 @@ from journeysim.scenario.key_uses import (
     Requirement,
     find_unmet_requirement,
 )
-from journeysim.scenario.options import is_grid_name
 from journeysim.scenario.scenario import Option, Scenario
 
 _KeyDifference = tuple[Loc, Any, Any]

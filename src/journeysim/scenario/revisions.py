@@ -29,7 +29,7 @@ def apply_arguments(
 ) -> Scenario:
     """Return a scenario updated with the arguments that were passed to `journeysim.run`.
 
-    The arguments are ``options``, ``days``, ``months`` and ``grid``.
+    The arguments are ``options``, ``days``, ``months``, ``grid`` and ``market``.
 
     Raises
     ------
@@ -40,7 +40,7 @@ def apply_arguments(
         others = {key: value for key, value in settings.items() if key != "months"}
         scenario = apply_arguments(given, options, others)
         if scenario.baseline_option.market is None:
-            hint = 'use days, or add one with what_if(..., market={"customers": 12000})'
+            hint = 'use days, or add one with market={"customers": 12000}'
             raise InputError.at("months", "a horizon in months needs a market", "", hint)
         return _add_changes(scenario, {"market.months": settings["months"]})
     if isinstance(given, Journey) or not (isinstance(given, Scenario) or is_scenario(given)):
@@ -53,7 +53,7 @@ def apply_arguments(
             "a scenario already has options; to define others, use what_if",
         )
     scenario = given if isinstance(given, Scenario) else load_scenario(given)
-    if "days" in settings and scenario.baseline_option.market is not None:
+    if "days" in settings and ("market" in settings or scenario.baseline_option.market is not None):
         hint = "use months instead"
         raise InputError.at("days", "a scenario with a market is simulated in months, not days", "", hint)
     return _replace_settings(scenario, settings)
@@ -94,14 +94,16 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
     }
     checked = validate_format(adopted, problems)
     raise_if_problems(problems)
+    outdated = ["days"] if "market" in written else []  # with a market, market.months sets the length
+    kept = {key: value for key, value in source.document.data.items() if key not in outdated}
     document = replace(
         source.document,
-        data={**source.document.data, **written},
+        data=kept | written,
         marks=marks,
         attached=attached,
         section=adopted.section,
     )
-    file = source.file.model_copy(update={key: getattr(checked, key) for key in written})
+    file = source.file.model_copy(update={key: getattr(checked, key) for key in (*written, *outdated)})
     return _reload(scenario, replace(source, document=document, file=file))
 
 

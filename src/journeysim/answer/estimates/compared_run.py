@@ -182,8 +182,9 @@ class ComparedRun(RunData):
         """The mean and 95% confidence interval of every metric across replications.
 
         The columns are ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`; ``mean``;
-        ``low`` and ``high``, the limits of the interval (null with one replication); and ``n``, the number of
-        replications with a value.
+        ``low`` and ``high``, the limits of the interval (null with one replication); ``n``, the number of
+        replications with a value; and ``metric_name``, the name in the reference, such as ``service_level``,
+        where ``metric`` keeps the former name of a renamed metric.
         """
         return build_summary_frame(self.options)
 

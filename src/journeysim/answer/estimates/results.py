@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import polars as pl
 
-from journeysim.metric_table import METRICS, MetricDict
+from journeysim.metric_table import FORMER_METRICS, METRICS, MetricDict
 from journeysim.scenario import Contrast
 from journeysim.statistics import (
     Difference,
@@ -225,7 +225,10 @@ def build_summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
         for option in options
         for key, estimate in option.estimates.items()
     ]
-    return _build_frame(rows, ("mean", "low", "high"), {"n": pl.Int64})
+    frame = _build_frame(rows, ("mean", "low", "high"), {"n": pl.Int64})
+    return frame.with_columns(
+        metric_name=pl.col("metric").replace([*FORMER_METRICS.values()], [*FORMER_METRICS])
+    )
 
 
 def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:

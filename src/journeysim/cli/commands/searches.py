@@ -38,14 +38,18 @@ from journeysim.cli.guard import (
     print_stderr,
     print_stdout,
 )
-from journeysim.cli.outputs import DEFAULT_RUNS_FOLDER, Destination, describe_saved, mark_as_latest
+from journeysim.cli.outputs import (
+    DEFAULT_RUNS_FOLDER,
+    PICTURE_SUFFIXES,
+    Destination,
+    describe_saved,
+    mark_as_latest,
+)
 from journeysim.errors import InputError, Problem, parse_all
 from journeysim.language import gettext_noop, lazy_format, translate_lazy, use_language
 
 if TYPE_CHECKING:
     from journeysim.search import Illness, Sensitivity, ShiftRule
-
-_PICTURE_SUFFIXES = (".svg", ".png", ".pdf")
 
 
 def optimise(
@@ -311,7 +315,7 @@ def sensitivity(
     from journeysim.scenario import refuse_processes
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
 
-    destination = Destination.parse(output, runs_dir, _PICTURE_SUFFIXES)
+    destination = Destination.parse(output, runs_dir, PICTURE_SUFFIXES)
     request = TableRequest.parse(details, table, as_json=json_)
     picture = destination.file if destination.file and destination.file.suffix.lower() != ".json" else None
     finished = None

@@ -133,15 +133,24 @@ def parse_setting(setting: str) -> Patch:
     InputError
         If there is no ``=``, or the value is not strict YAML.
     """
+    path, text, file = split_setting(setting, "--set")
+    return build_patches({"set": {path: parse_setting_value(path, text, file)}}, file)[0]
+
+
+def split_setting(setting: str, flag: str) -> tuple[str, str, str]:
+    """Return the two sides of ``PATH=VALUE`` and the setting's name in messages, or raise `InputError`."""
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
-    file = f"--set {preview_value(setting)}".encode("utf-8", "replace").decode("utf-8")
+    file = f"{flag} {preview_value(setting)}".encode("utf-8", "replace").decode("utf-8")
     if not match:
         raise InputError.at(
             file, "a setting must have the form PATH=VALUE", hint="for example staff.tellers.count=5"
         )
     if not match.group(2).strip():
         raise InputError.at(file, "the value after = is missing", hint="add a value, or {} for an empty one")
-    path, text = match.group(1).strip(), match.group(2).strip()
+    return match.group(1).strip(), match.group(2).strip(), file
+
+
+def parse_setting_value(path: str, text: str, file: str) -> Any:
+    """Parse a value from the command line as strict YAML, keeping the sign of a relative change."""
     written = re.sub(r"(?<=[:\s])\+\d+(?=\s*[,}])", r'"\g<0>"', text) if path.endswith(".count") else text
-    value = text if re.fullmatch(r"\+[0-9]+(\.[0-9]+)?", text) else parse_document(written, file).data
-    return build_patches({"set": {path: value}}, file)[0]
+    return text if re.fullmatch(r"\+[0-9]+(\.[0-9]+)?", text) else parse_document(written, file).data

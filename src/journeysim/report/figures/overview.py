@@ -16,6 +16,7 @@ from journeysim.report.figures.curves import reputation_by_month, retention_curv
 from journeysim.report.figures.days import queue_lengths_by_time, utilisation_by_hour, wait_by_time
 from journeysim.report.figures.markets import churn_by_reason, customers_by_rung, told_by_month
 from journeysim.report.figures.options import build_metric_label, gains_by_world, option_differences
+from journeysim.report.figures.sweep import plot_sweep
 from journeysim.report.figures.visits import emotion_curve, outcome_flows
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
@@ -91,4 +92,5 @@ _KINDS: Mapping[str, Callable[..., Figure]] = {
     "loyalty": customers_by_rung,
     "word_of_mouth": told_by_month,
     "reputation": reputation_by_month,
+    "sweep": plot_sweep,
 }
