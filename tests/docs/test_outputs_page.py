@@ -30,7 +30,8 @@ def found() -> Run:
 
 
 def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path) -> None:
-    formats = list(get_args(get_type_hints(commands.export)["format_"]))
+    choice, _none = get_args(get_type_hints(commands.export)["format_"])
+    formats = list(get_args(choice))
     help_text = journeysim("export", "--help", folder=tmp_path).stdout.split("Formats:")[1].split("\n\n")[0]
     assert re.findall(r"  (\w+)  +\w", help_text) == formats
     assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats

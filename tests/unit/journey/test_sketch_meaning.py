@@ -209,3 +209,8 @@ def test_every_way_back_to_a_menu_gets_an_exit(branches, length):
     text = render("\n".join(map(" --> ".join, ways)))
     assert text.count("to: leave") == branches
     assert len(parse_journey(text).touchpoints) == branches * length + 1
+
+
+def test_the_fence_around_a_pasted_csv_is_no_step(tmp_path):
+    (tmp_path / "t.csv").write_text("```csv\nStep,Who\nAsk,Clerk\nPay,Clerk\n```\n", "utf-8")
+    assert [step.name for step in read_sketch(tmp_path / "t.csv", {}).steps] == ["Ask", "Pay"]

@@ -166,8 +166,8 @@ class _TableReader:
             if is_heading:
                 own = [cell for cell in own if cell not in self._header]
             is_total = any(map(_TOTALS.fullmatch, (row[self._roles["step"]], *own[:1])))
-            is_deleted = isinstance(row[self._roles["step"]], CrossedOutCell)
-            if own and (is_heading or is_total or is_deleted or number > end or not self._read_row(number)):
+            is_markup = isinstance(row[self._roles["step"]], CrossedOutCell) or own == ["```"]
+            if own and (is_heading or is_total or is_markup or number > end or not self._read_row(number)):
                 sketch.unused.append(Note(self._grid.name_row(number), ", ".join(own)))
         stages = {step.texts["stage"] for step in sketch.steps}
         sketch.unused += [row for row in self._stage_rows if row.text not in stages]

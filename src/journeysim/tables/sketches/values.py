@@ -20,7 +20,7 @@ _UNIT_MINUTES = (
 )
 _WORKING = "(?:working|business|work) ?(?=day)|(?:werk|arbeits)(?=tag)|工作(?=日)"
 _NUMBER = r"\d+(?:[.,]\d+)*"
-_TO = r"\s*(?:[-–—~～〜至到或]|\b(?:to|or|bis)\b)\s*"
+_TO = r"\s*(?:--|\.\.|[-–—−~～〜至到或]|\b(?:to|or|bis|a|à)\b)\s*"
 _RANGE = rf"{_NUMBER}(?:{_TO}{_NUMBER})?"
 _TIMES = re.compile(r"(\d+) ?(?:[x×*]|times) ?(?=\d)|(?<![a-z])[x×*] ?(\d+)$")
 _UNIT = rf" ?个?(?:{_WORKING})?(?:{'|'.join(unit for unit, _ in _UNIT_MINUTES)})(?![a-z])\.? ?"
