@@ -12,7 +12,7 @@ from journeysim.cli.outputs import choose_picture
 from journeysim.errors import InputError
 from journeysim.language import Wording
 from journeysim.report import infer_export_format
-from journeysim.scenario import is_baseline_in_grid, parse_grid
+from journeysim.scenario import is_baseline_in_grid, is_sweep_of_one_key, parse_grid
 
 MAP = {
     "journey": "Kiosk",
@@ -154,3 +154,8 @@ def test_the_cache_is_announced_once(tmp_path, monkeypatch, capsys):
     for seed, market, is_told in ((1, None, False), (2, MARKET, True), (3, MARKET, False)):
         journeysim.run(MAP, market=market, seed=seed, out=tmp_path / "runs", **SMALL)
         assert (f"1,000 MB is kept in {tmp_path / 'cache'}" in capsys.readouterr().err) == is_told
+
+
+def test_a_grid_of_distributions_is_a_sweep():
+    times = [{"exponential": {"mean": mean}} for mean in ("3 min", "5 min")]
+    assert is_sweep_of_one_key(journeysim.what_if(MAP, grid={"touchpoints.desk.service_time": times}))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import itertools
 import math
 import re
@@ -87,15 +86,17 @@ def is_grid_name(name: str, patches: Sequence[Patch]) -> bool:
 
     The options of a grid have such names in a saved run.
     """
-    rests = {f"{name} and "}
-    for each in patches:
-        if each.value is not REMOVE:
-            (value,) = _format_grid_values([each.value])
-            labels = {
-                f"{_format_grid_label(path, value)} and " for path in (each.path, to_former_path(each.path))
-            }
-            rests = {rest.removeprefix(label) for rest in rests for label in labels if rest.startswith(label)}
-    return "" in rests
+    patterns = []
+    for each in (each for each in patches if each.value is not REMOVE):
+        # Values that look alike are written in full, or numbered.
+        texts = (*_format_grid_values([each.value]), format_inline_value(each.value))
+        labels = (
+            _format_grid_label(path, text)
+            for path in (each.path, to_former_path(each.path))
+            for text in texts
+        )
+        patterns.append(rf"(?:{'|'.join(map(re.escape, labels))})(?: \(\d+\))?")
+    return bool(re.fullmatch(" and ".join(patterns), name))
 
 
 def _format_grid_values(values: Sequence[Any]) -> list[str]:
@@ -124,20 +125,16 @@ def list_grid_points(settings: Mapping[str, Any]) -> dict[str, Mapping[str, Any]
     return {
         name: values
         for name, values in changes.items()
-        if is_grid_name(name, [*itertools.starmap(Patch, values.items())])
+        if re.search(r"=|^[+-]?\d", name) and is_grid_name(name, [*itertools.starmap(Patch, values.items())])
     }
 
 
-def label_grid_point(values: Mapping[str, Any], wording: Wording, language: str) -> str:
-    """Return the name of a grid's option for readers, such as "1 teller", or "" if it sweeps no staff."""
-    translate, parts = get_translations(language).gettext, list[str]()
+def label_grid_point(name: str, values: Mapping[str, Any], wording: Wording, language: str) -> str:
+    """Return the name of a grid's option for readers, such as "1 teller"."""
+    template = get_translations(language).gettext(gettext_noop("{count} {staff}"))
     for path, value in values.items():
-        (text,) = _format_grid_values([value])
-        if (staff := _STAFF_COUNT.fullmatch(path)) and re.fullmatch(r"[+-]?\d+", text):
+        if staff := _STAFF_COUNT.fullmatch(path):
             group = wording.get_label(staff[1])
-            group = wording.to_singular(group) if abs(int(text)) == 1 else group
-            parts.append(translate(gettext_noop("{count} {staff}")).format(count=text, staff=group))
-        else:
-            parts.append(_format_grid_label(path, text))
-    has_staff = any(map(_STAFF_COUNT.fullmatch, values))
-    return functools.reduce(translate("{} and {}").format, parts) if has_staff else ""
+            group = wording.to_singular(group) if str(value).lstrip("+-") == "1" else group
+            name = name.replace(f"{value} {staff[1]}", template.format(count=value, staff=group), 1)
+    return name
