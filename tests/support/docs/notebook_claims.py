@@ -51,7 +51,7 @@ npv = {row["option"]: row for row in found.npv.iter_rows(named=True)}
 assert [npv[option.name]["positive_in"] for option in (teller, window, machine)] == [15, 16, 0]
 assert npv[teller.name]["npv"] > npv[window.name]["npv"]
 assert found.recommendation["option"] == teller.name
-assert f"{window.name} may be just as good" in " ".join(found.recommendation["sentences"])
+assert f"{window.name} may be just as good" in " ".join(found.recommendation["reasons"])
 """,
     "05-my-own-rule": """
 for compared in (
@@ -126,7 +126,7 @@ assert run.recommendation["option"] == "Third teller"
 npv = run.npv.filter(option="Third teller").row(0, named=True)
 assert npv["positive_in"] == 16
 assert npv["high"] > 3 * npv["low"]
-assert "how strongly word of mouth influences" in " ".join(run.recommendation["sentences"])
+assert "how strongly word of mouth influences" in " ".join(run.recommendation["reasons"])
 """,
     "12-your-own-processes": """
 from pathlib import Path

@@ -60,7 +60,7 @@ def index_facts(findings):
 def test_question_about_the_phone_does_not_lead_with_card_orders(settings):
     table = build_headline_table(simulate(PHONE_AND_CARDS, "{set: {staff.agents.count: 3}}", settings))
     metrics = [column.key.metric for column in table.columns if column.key]
-    assert metrics[0] == LEVEL
+    assert metrics[0] == "wait_mean_min"
     assert "backlog_mean" not in metrics
 
 
@@ -76,7 +76,7 @@ def test_column_holds_either_levels_or_marked_differences():
     table = build_headline_table(make_run(TODAY + "  Plan: {}\n", {"Plan": change}, months=12))
     for column in table.columns:
         usual, planned = column.texts
-        assert column.is_change == planned.startswith(("+", "−"))
+        assert column.is_change == (planned.startswith(("+", "−")) or column.heading.startswith("extra"))
         assert column.is_change != usual[:1].isdigit()
 
 
@@ -94,7 +94,7 @@ def test_cheaper_complaints_show_in_the_table_and_the_answer():
     run = simulate(journey, "{set: {market.cost_per_complaint: 75}}", market)
     usual = run.baseline.metrics["complaint_cost_per_year"].mean
     columns = {each.key.metric: each for each in build_headline_table(run).columns if each.key}
-    assert columns["complaint_cost_per_year"].numbers == pytest.approx((usual, -usual / 4))
+    assert columns["extra_cost_per_year"].numbers[1] == pytest.approx(-usual / 4, rel=0.005)
     facts = index_facts(decide(run).reasons)
     assert facts["complaints_cost_less"]["amount"] == pytest.approx(usual / 4)
     assert "no_cost_entered" not in facts

@@ -10,6 +10,7 @@ from tests.support.answers import explain_choice
 
 import journeysim
 from journeysim.answer import build_headline_table, decide
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.cli.texts.answer import format_answer
 from journeysim.cli.texts.searches import format_selection
 from journeysim.errors import InputError
@@ -97,25 +98,31 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
     assert decide(run).options["Most drop out"].effects[0].kind == "loses_successes"
-    assert get_column_numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
-    assert get_column_numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
+    assert get_column_numbers(run, "success rate") == pytest.approx((70, 10), abs=4)
+    assert get_column_numbers(run, "successful") == pytest.approx((8.4, 1.2), abs=0.8)
     assert run["Most drop out"]["days_to_success_mean"] == pytest.approx(7, abs=0.2)
-    assert any(heading.startswith("daily value") for heading in build_headline_table(run).head) == bool(value)
+    assert any(
+        heading.startswith("outcome value lost") for heading in build_headline_table(run).head
+    ) == bool(value)
 
 
 def test_net_result_is_value_minus_all_costs():
     run = simulate(build_mortgage_scenario(MOST_DROP + FEW_DROP, 1800), 6)
     assert explain_choice(run).option == "Few drop out"
+    card = Scorecard(run)
     value, cost, net = (
-        get_column_numbers(run, heading)[2] for heading in ("daily value", "daily cost", "daily net")
+        card.get_effect(card.options[2], "value_per_day").gain,
+        card.compute_extra_cost(card.options[2]),
+        card.get_effect(card.options[2], "net_value_per_day").gain,
     )
     assert value == pytest.approx(12 * 0.2 * 1800, rel=0.2)
     open_days = 5 * 365.25 / 7
     overtime = run["Few drop out"]["staff_cost_per_day"] - run["Today"]["staff_cost_per_day"]
     assert net == pytest.approx(value - overtime - (26_000 + 39_000 / 3) / open_days)
     assert cost == pytest.approx(26_000 / open_days, abs=15)
-    assert build_first_page(run).picture.panels[0].marks[1].text == f"{net:+,.0f}"
-    assert sorted(build_first_page(run).table.rows[1]) == sorted(build_headline_table(run).rows[2])
+    yearly = get_column_numbers(run, "net gain")[2]  # the one-off cost has a row of its own
+    assert yearly == pytest.approx((value - cost) * open_days, rel=0.05)  # rounded to two digits
+    assert build_first_page(run).picture.panels[0].marks[1].text == f"{yearly:,.0f}"
 
 
 @pytest.mark.slow
@@ -180,9 +187,8 @@ def test_select_uses_the_net_result_of_the_answer():
     result = select(scenario, metric, SelectionRule(2000), execution=SINGLE_PROCESS)
     assert result.best == "Few drop out"
     today, best = result.candidates
-    assert best.mean - today.mean == pytest.approx(
-        get_column_numbers(simulate(scenario, best.replications), "daily net")[1]
-    )
+    card = Scorecard(simulate(scenario, best.replications))
+    assert best.mean - today.mean == pytest.approx(card.get_effect(card.others[0], metric).gain)
 
 
 @pytest.mark.slow

@@ -17,9 +17,15 @@ TURNOVER_CAVEAT = "; staff turnover is not modelled"
 @pytest.mark.parametrize(
     ("option", "lines"),
     [
-        ("set: {staff.tellers.cost_per_hour: -10%}", (f"tellers: hourly pay falls by 10%{TURNOVER_CAVEAT}",)),
+        (
+            "set: {staff.tellers.cost_per_hour: -10%}",
+            (f"the hourly pay of tellers falls by 10%{TURNOVER_CAVEAT}",),
+        ),
         ("set: {staff.tellers.cost_per_hour: +10%}", ()),
-        ("set: {staff.tellers.more: -1}", (f"tellers: paid time falls by 49 hours a week{TURNOVER_CAVEAT}",)),
+        (
+            "set: {staff.tellers.more: -1}",
+            (f"the paid time of tellers falls by 49 hours a week{TURNOVER_CAVEAT}",),
+        ),
         ("set: {staff.tellers.more: 1}", ()),
         ("set: {staff.tellers.absent: {every day: 1}}", ()),
         (NO_BREAK, ("tellers: staff work 8 hours without a break",)),

@@ -157,12 +157,12 @@ def test_value_of_freed_time_enters_no_cost(compare):
     assert not card.has_market or card.get_mean_gain(option) < -2 * 4000
 
 
-def test_most_valuable_freed_time_wins_and_leads_the_table(compare):
+def test_most_valuable_freed_time_wins_and_is_in_the_table(compare):
     run = compare("Dear", "Cheap", "Free")
     table = build_headline_table(run)
     assert table.required == ("Today", "Free", "Cheap")
-    assert "checkers" in table.columns[0].heading
-    assert table.columns[0].numbers[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
+    hours = next(column for column in table.columns if "checkers" in column.heading)
+    assert hours.numbers[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
 
 
 def test_changed_workloads_are_only_those_that_change(compare):

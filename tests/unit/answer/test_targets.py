@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+import polars as pl
 import pytest
 
 import journeysim
-from journeysim.answer import build_headline_table
 from journeysim.answer.targets import list_target_metrics
 
 MAP = {
@@ -44,7 +46,11 @@ def test_each_option_has_its_own_target(scenario):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("without_long_horizon")
-def test_the_main_table_has_a_column_for_every_target(scenario):
+def test_the_main_table_has_a_row_for_every_target(scenario):
     run = journeysim.run(scenario, jobs=1, steps=False, progress=None)
-    shown = [column.numbers[0] for column in build_headline_table(run).columns]
-    assert {run.baseline.metrics[metric].mean for metric in CHANGES if metric} <= set(shown)
+    for metric in ("rating_stars", "complaints", "acquired", "told_bad", "lost"):
+        names = ("Today", f"For {metric}")
+        pair = replace(scenario, options=tuple(each for each in scenario.options if each.name in names))
+        part = replace(run, scenario=pair, metrics=run.metrics.filter(pl.col("option").is_in(names)))
+        shown = {row["metric"] for row in part.recommendation["rows"]}
+        assert metric.replace("lost", "retained_fraction") in shown

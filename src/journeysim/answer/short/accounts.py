@@ -12,6 +12,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import COMPLAINT_COST, Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
+from journeysim.scenario import is_baseline_in_grid
 
 _MIN_COST_SHARE = 0.01
 """Unless a price causes it, a change in the running costs below this share is a few minutes of overtime."""
@@ -61,7 +62,8 @@ def build_account(card: Scorecard, option: OptionResult) -> Account:
     return Account(
         round_amount(cost),
         card.compute_one_off_cost(option),
-        option in card.proposals and not is_entered and not cost,
+        option in card.proposals
+        and not (is_entered or cost or is_baseline_in_grid(card.run.scenario, option.name)),
         _compute_income(card, option),
         find_freed_time(card, option),
         npv,

@@ -58,6 +58,13 @@ backlog_mean:
   scopes: [work]
   label: {en: "files waiting{place}", zh: "{place}积压件数"}
   subject: {en: "the backlog{place}", zh: "{place}积压件数"}
+visits_per_day:
+  link: journey
+  unit: number
+  scopes: [all]
+  base: customers_end
+  label: {en: "visits a day", zh: "每天到店人次"}
+  subject: {en: "the daily number of visits", zh: "每天到店人次"}
 volume_per_day:
   link: journey
   unit: number

@@ -235,6 +235,8 @@ class Ranking:
         occasional = ["callback_fraction", "callback_wait_mean_min"]
         if not (self.months and self.options):
             occasional += [SERVICE_LEVEL, UNSERVED]
+        if not card.has_equal_demand:
+            occasional.append("visits_per_day")
         if any(map(card.has_growing_backlog, (card.baseline, *self.options))):
             occasional += [DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION]
         if not self.options:

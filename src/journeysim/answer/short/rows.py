@@ -165,7 +165,7 @@ def _read_level(card: Scorecard, option: OptionResult, key: MetricKey) -> float:
         # The two levels must differ by the gain that every other output gives.
         usual = _get_mean(card.baseline, key, CUSTOMERS)
         level = round(usual, 0) + round(level - usual, 0)
-    elif unit.endswith("count") or key.metric == "callback_fraction":
+    elif unit.endswith("count") or key.metric in ("callback_fraction", BACKLOG):
         level = _get_mean(option, key, key.metric, 0.0)
     if unit == "yearly count" and not key.month:
         return level * MONTHS_PER_YEAR / count_months(card)

@@ -202,7 +202,7 @@ def _describe_bottom_line(ranking: Ranking) -> list[_Clause]:
     return sorted([*customers, *money], key=lambda clause: clause.sign < 0)
 
 
-def format_horizon(months: int) -> str:
+def _format_horizon(months: int) -> str:
     """Return the length of a market's horizon, in words if it is one to three years."""
     if months in _HORIZONS:
         return _(_HORIZONS[months])
@@ -210,6 +210,8 @@ def format_horizon(months: int) -> str:
 
 
 def _describe_customers(ranking: Ranking) -> Iterator[_Clause]:
+    # A number of months would use up a figure that the chain needs, and the table gives it.
+    span = _format_horizon(ranking.months) if ranking.months in _HORIZONS else _("the simulated months")
     for row in ranking.get_overall(CUSTOMERS):
         count = round(abs(row.get_change(ranking.subject)))
         if sign := row.judge(ranking.subject):
@@ -218,7 +220,7 @@ def _describe_customers(ranking: Ranking) -> Iterator[_Clause]:
                 if sign > 0
                 else translate_plural("loses {n} customer in {span}", "loses {n} customers in {span}", count)
             )
-            yield _Clause(sign, template.format(n=f"{count:,}", span=format_horizon(ranking.months)))
+            yield _Clause(sign, template.format(n=f"{count:,}", span=span))
 
 
 def _format_money(ranking: Ranking, amount: float, *, is_signed: bool = False) -> str:
@@ -298,7 +300,7 @@ def _describe_levels(ranking: Ranking) -> str:
     if len(rows := ranking.get_overall(RETENTION, CUSTOMERS)) == 2:
         share, count = (format_figure(row, row.reference) for row in rows)
         template = _("the bank keeps {share} of its customers for {span}, and with newcomers it then has {n}")
-        return template.format(share=share, span=format_horizon(ranking.months), n=count)
+        return template.format(share=share, span=_format_horizon(ranking.months), n=count)
     of_cases = (SUCCESS_RATE, DAYS_TO_SUCCESS) if ranking.card.has_multi_contact_cases else ()
     rows = ranking.get_overall(*of_cases, MEAN_WAIT, ranking.card.satisfaction_metric)
     texts = [_describe_level(ranking, row) for row in rows if not row.rising]

@@ -106,7 +106,9 @@ def _select_observed(run: ComparedRun) -> pl.DataFrame:
         rows, {"name": pl.String, "metric": pl.String, "observed": pl.Float64}, orient="row"
     )
     simulated = run.summary.filter(pl.col("scope").is_in(["all", "segment"]), option=run.baseline.name)
-    return simulated.drop("month").join(observed.fill_nan(None), ["name", "metric"], maintain_order="left")
+    return simulated.drop("month", "metric_name").join(
+        observed.fill_nan(None), ["name", "metric"], maintain_order="left"
+    )
 
 
 _of_market = partial(ResultTable, needs_market=True)

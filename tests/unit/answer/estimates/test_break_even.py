@@ -116,7 +116,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
     lower = option["break_even"]["with_terminal_value"]["programmes"]["P"]["break_even"]
     assert 0 < lower < needed["break_even"] / 1.5
     page = build_first_page(run)
-    for text in (format_answer(run), " ".join(page.lead), option["answer"]):
+    for text in (format_answer(run, in_full=True), *page.remarks["Reasons"], option["answer"]):
         assert f"by month 36, about {100 * lower:.2g}% is enough." in " ".join(text.split())
         assert f"pays off if it wins back more than {share} of lost customers" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
@@ -131,7 +131,7 @@ def test_short_run_gives_three_year_cost_and_npv():
     assert cost > 1000
     assert Scorecard(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
     assert compute_npv_gain(short) == pytest.approx(compute_npv_gain(whole))
-    assert "the NPV is based on 36 simulated months" in " ".join(format_answer(short).split())
+    assert "the NPV is based on 36 simulated months" in " ".join(format_answer(short, in_full=True).split())
 
 
 @pytest.mark.slow

@@ -7,10 +7,11 @@ from dataclasses import replace
 
 import polars as pl
 import pytest
-from tests.support.answers import explain_choice
+from tests.support.answers import explain_choice, read_table
 from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
 from journeysim.answer.estimates.comparison import count_open_days_per_year
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.metric_columns import select_headline_columns
 from journeysim.answer.recommendation import (
@@ -78,7 +79,7 @@ def test_extra_adviser_does_not_create_demand(advisers: Run):
         option.by("touchpoint")["desk"]["visits_per_day"].mean for option in advisers.options
     )
     assert one_more == pytest.approx(today, abs=1)
-    assert [row[1] for row in build_headline_table(advisers).rows][-1] == "same"
+    assert Scorecard(advisers).get_demand_reference(advisers.options[-1]).name == advisers.baseline.name
 
 
 def test_branch_without_customers_reports_no_service_level():
@@ -91,8 +92,7 @@ def test_closing_one_day_shows_the_same_saving_everywhere():
     closed = run_options("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # The saving is 2 teller hours. Other staff are paid as before.
     assert explain_choice(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
-    assert [row[-1] for row in build_headline_table(closed).rows] == ["from 8,840", "−40"]
-    assert build_headline_table(closed).head[-1] == "weekly cost\n(change)"
+    assert read_table(closed)["saving a year"] == ("", "2,090")  # 40 in each of 52.2 weeks
     with use_language("zh"):
         assert "。每周" in describe_main_effects(closed)["No Saturdays"]
     columns = select_headline_columns(closed.options, "", has_market=False)
@@ -190,7 +190,7 @@ def test_service_level_is_100_percent_without_queues():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
     (sentence,) = explain_choice(alone).sentences
     assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 abandon the queue", sentence)
-    assert build_headline_table(alone).rows[0][1:3] == ("100%", "0")
+    assert [*read_table(alone).values()][:2] == [("0.0",), ("100%",)]
     (option,) = alone.document["options"]
     assert option["metrics"][SERVICE_LEVEL]["mean"] is None
     assert option["metrics"]["wait_all_mean_min"]["mean"] == 0
