@@ -215,7 +215,7 @@ def write_footer(ranking: Ranking) -> tuple[str, ...]:
     size = add_full_stop(_("; ").join(phrase_findings([sample, *days], decision.terms)))
     today = card.run.scenario.baseline_option
     if today.market is None:
-        return size, _("Word of mouth and retention need a market in the scenario.")
+        return size, _("Word of mouth and retention need a market.")
     model = _(_MODELS.get(today.market.word_of_mouth.model, gettext_noop("switched off")))
     own = caveats.get("own_links")
     if own is None and not caveats.keys() & {"assumed_churn", "assumed_churn_and_margin"}:
