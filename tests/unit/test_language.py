@@ -58,7 +58,7 @@ NOT_SAID = {
     "is answered", "is not heard", "leaves in silence", "tells friends", "main section", "main canvas",
     "Noto Sans CJK SC", "Microsoft YaHei", "PingFang SC", "Hiragino Sans GB", "Heiti TC",
     "Arial Unicode MS",
-    "ink soft card line desk off followed waiting lit unlit shut slat street skin hair staff",
+    "ink soft card line desk off followed waiting lit unlit shut slat street skin hair staff baseline option",
 }  # fmt: skip
 """What looks like a sentence in a script of the trainer's page, and is none."""
 

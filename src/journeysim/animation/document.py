@@ -21,6 +21,7 @@ from journeysim.animation.people import (
 )
 from journeysim.animation.sample import Average, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
+from journeysim.animation.staff import iter_staff
 from journeysim.answer import Run, recommend_option
 from journeysim.errors import InputError, suggest_name
 from journeysim.experience import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
@@ -116,13 +117,13 @@ def animate(
     run = choose_drawn_run(run)
     with use_language(run.scenario.spoken(language)):
         data = build_animation(
-            run, build_slide(run, compare=None if option == baseline else option, need=need)
+            run, build_slide(run, compare=None if option == baseline else option, need=need, with_queues=True)
         )
         html = assemble_page(
             [PAGE_FOLDER],
             "animation.html",
             ["player.css", "animation.css"],
-            ["crowd.js", "player.js", "animation.js"],
+            ["staff.js", "crowd.js", "player.js", "animation.js"],
             {"animation": data, "language": str(get_language())},
             [get_language()],
         )
@@ -171,7 +172,10 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
             geometry
             | {"title": band.title, "averages": _describe_averages(band)}
             | {"people": pack_people(record, customers, causes, origin)}
-            for band, geometry, record in zip(content.bands, scene["bands"], sample.records, strict=True)
+            | {"staff": [*iter_staff(run.scenario, content, tally, sample, customers, origin)]}
+            for band, geometry, record, tally in zip(
+                content.bands, scene["bands"], sample.records, tallies, strict=True
+            )
         ],
     }
 

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.language import _
-from journeysim.report.drawing.curve import INK, TO_BE_COLOUR, Mood, build_face
+from journeysim.report.drawing.curve import Mood, build_face
 from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
@@ -38,6 +38,7 @@ from journeysim.report.drawing.slide.band import (
 )
 from journeysim.report.drawing.slide.columns import CAPTION_HEIGHT
 from journeysim.report.drawing.slide.labels import GAP
+from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
 """The picture in inches, which leaves room on a slide for the headline, the totals and the controls."""
@@ -184,7 +185,7 @@ def _lay_out_band(
 
 def _lay_out_title(title: str, top: float, width: float, *, is_option: bool) -> tuple[list[Shape], float]:
     """Return the line above a band with the option's name, and the right edge of that name."""
-    ink, colour = (TextRole.STRONG, TO_BE_COLOUR) if is_option else (TextRole.ON_DARK, INK)
+    ink, colour = (TextRole.ON_DARK, OPTION_COLOUR) if is_option else (TextRole.STRONG, BASELINE_COLOUR)
     text = centre_text(title, Font(12, bold=True), (0.1, top + 0.135), ink, Align.LEFT)
     line, label = (
         Outline(((0, top), (width, top)), stroke=colour, width=1.2),

@@ -158,7 +158,7 @@ def sum_ledger(
         _Sum.CASE_TICKS: rows.case_ticks * ends,
         _Sum.STAFF_TICKS: rows.staff_ticks,
         _Sum.COST_MICROS: rows.cost_micros,
-        _Sum.BAD_RATINGS: rows.score < good,
+        _Sum.BAD_RATINGS: rows.is_blamed,
         _Sum.RATED_CASES: ~np.isnan(rows.last_score),
         _Sum.SATISFIED_CASES: rows.last_score >= good,
         _Sum.LAST_SCORE: np.rint(np.nan_to_num(rows.last_score) * SCORE_SCALE).astype(np.int64),

@@ -67,6 +67,7 @@ def _translate_header(header: Mapping[str, Any], journey: Journey) -> dict[str, 
         "names": {
             name: translate_name(name).replace("_", " ") for name in (*journey.staff, *journey.touchpoints)
         },
+        "options": [*map(translate_name, header["options"])],
         # The currency follows an amount directly, so it includes any space.
         "currency": currency if get_language() == "zh" and not currency.isascii() else f" {currency}",
     }

@@ -106,6 +106,7 @@ class Evaluation:
                 branch = build_branch_figures(average_what_if(rows[1], scenario), self.what_if, scenario)
                 warm = replace(warm, judgement=judge_what_if(scenario, rows))
             figures, effect = estimator.estimate(finished, town)
+            effect = replace(effect, annual_cost=effect.annual_cost + scenario.options[-1].cost_per_year)
             what_if = OptionFigures(branch, figures)
             yield replace(
                 warm, final=is_final, replications_done=len(finished), what_if=what_if, effect=effect

@@ -58,7 +58,9 @@ class _Request:
     @property
     def key(self) -> str:
         """The cache key for the results of the requested what-if option."""
-        return json.dumps([self.baseline.model, self.values, self.changes], default=repr)
+        return json.dumps(
+            [self.baseline.model, self.baseline.option, self.values, self.changes], default=repr
+        )
 
 
 class Explorer:
@@ -75,7 +77,8 @@ class Explorer:
     Parameters
     ----------
     source : a journey map or a scenario, as a file, an example's name, a dict or a loaded object. A
-        scenario's baseline becomes today, and its other options are ignored. The market runs for 12 months.
+        scenario's baseline becomes today, and its other options can be chosen by name. The market runs for
+        12 months.
     customers : our number of customers. By default, this is the number in the scenario's market, or else an
         estimate from the visits. A map that cannot have a market gives only the figures for the branch.
     model : the word-of-mouth model: ``cascade``, ``threshold``, ``well_mixed`` or ``none``. By default, the
@@ -178,6 +181,7 @@ class Explorer:
             and (cases.overload_per_day is not None or (cases.days or 0) >= 1),
             "model": baseline.model,
             "models": [] if market is None else list(MODELS),
+            "options": [each.name for each in baseline.own_options],
             "sliders": [asdict(slider) | {"values": list(slider.values)} for slider in self._sliders],
         }
 
@@ -192,18 +196,26 @@ class Explorer:
         return check_values(self._sliders, {} if values is None else values)
 
     def format_scenario(
-        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+        self,
+        values: Mapping[str, int] | None = None,
+        *,
+        changes: Mapping[str, Any] | None = None,
+        option: str | None = None,
     ) -> str:
         """Return the YAML scenario that reproduces a what-if option's results with ``journeysim run``.
 
         See `stream` for the parameters.
         """
         checked = self.check(values)
-        moves = {} if changes else describe_moves(self._sliders, checked, self.scenario)
-        return self._baseline.format_scenario(self._list_changes(checked, changes), moves)
+        moves = {} if changes else describe_moves(self._sliders, checked, self.scenario, option)
+        return self._baseline.with_option(option).format_scenario(self._list_changes(checked, changes), moves)
 
     def stream(
-        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+        self,
+        values: Mapping[str, int] | None = None,
+        *,
+        changes: Mapping[str, Any] | None = None,
+        option: str | None = None,
     ) -> Iterator[Snapshot]:
         """Simulate a what-if option, and yield increasingly accurate results until they are final.
 
@@ -216,6 +228,7 @@ class Explorer:
         ----------
         values : slider values by name, such as ``{"staff.tellers": 3}``. Other sliders keep today's value.
         changes : further changes, as new values by path, such as ``{"staff.machines.time_factor": 0.8}``.
+        option : the name of one of the scenario's own options, to which the other changes are added.
 
         Raises
         ------
@@ -225,12 +238,17 @@ class Explorer:
         checked = self.check(values)
         listed = self._list_changes(checked, changes)
         with self._lock:
+            baseline = self._baseline.with_option(option)
             self.cancel()
             checkpoint = make_checkpoint(self._cancellation)
-            return self._serve(_Request(self._baseline, checked, listed, not changes, checkpoint))
+            return self._serve(_Request(baseline, checked, listed, not changes, checkpoint))
 
     def evaluate(
-        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+        self,
+        values: Mapping[str, int] | None = None,
+        *,
+        changes: Mapping[str, Any] | None = None,
+        option: str | None = None,
     ) -> Snapshot:
         """Simulate a what-if option and return its final results.
 
@@ -243,7 +261,7 @@ class Explorer:
         StoppedEarly
             If another thread cancels the what-if.
         """
-        for snapshot in self.stream(values, changes=changes):
+        for snapshot in self.stream(values, changes=changes, option=option):
             if snapshot.final:
                 return snapshot
         raise StoppedEarly("the what-if was cancelled")
@@ -377,8 +395,8 @@ class Explorer:
         sketch = (
             baseline.sketch_scenario(request.changes) if request.only_sliders else None
         ) or load_scenario()
-        what_if = preview_branch(sketch, request.checkpoint, today) if request.changes else today
-        moves = describe_moves(self._sliders, request.values, baseline.scenario)
+        what_if = preview_branch(sketch, request.checkpoint, today) if sketch.options[1:] else today
+        moves = describe_moves(self._sliders, request.values, baseline.scenario, baseline.option)
         first = Snapshot(
             values=request.values,
             model=baseline.model,
@@ -391,5 +409,6 @@ class Explorer:
             what_if=OptionFigures(build_branch_figures(what_if.metrics, what_if, sketch)),
             effect=None,
             moves=moves,
+            option=baseline.option,
         )
         return Evaluation(first, today, what_if, sketch, load_scenario, request.checkpoint)

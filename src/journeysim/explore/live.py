@@ -65,14 +65,14 @@ class LivePage:
         InvalidQueryError
             If the query is invalid. The previous request then continues.
         """
-        model, values = _parse_query(query)
+        model, option, values = _parse_query(query)
         with self._lock:
             try:
                 explorer = self._get_explorer()
                 explorer.check(values)
                 if model is not None:
                     explorer.set_model(model)
-                return _format_lines(explorer.stream(values))
+                return _format_lines(explorer.stream(values, option=option))
             except InputError as error:
                 raise InvalidQueryError(query) from error
 
@@ -87,18 +87,18 @@ class LivePage:
         return self._explorer
 
 
-def _parse_query(query: str) -> tuple[str | None, dict[str, int]]:
-    """Parse a URL's query string into slider values and a choice of word-of-mouth model."""
+def _parse_query(query: str) -> tuple[str | None, str | None, dict[str, int]]:
+    """Parse a URL's query string into a word-of-mouth model, an option and slider values."""
     try:
         pairs = parse_qsl(query, keep_blank_values=True, strict_parsing=True, errors="strict")
     except ValueError as error:
         raise InvalidQueryError(query) from error
     texts = dict(pairs)
     has_duplicates = len(texts) < len(pairs)
-    model = texts.pop("model", None)
+    model, option = texts.pop("model", None), texts.pop("option", None)
     if has_duplicates or not all(map(_SLIDER_VALUE.fullmatch, texts.values())):
         raise InvalidQueryError(query)
-    return model, {name: int(text) for name, text in texts.items()}
+    return model, option, {name: int(text) for name, text in texts.items()}
 
 
 def _format_lines(snapshots: Iterator[Snapshot]) -> Iterator[bytes]:

@@ -23,6 +23,7 @@ MAX_OFFLINE_BYTES = 1_500_000
 """The size that an offline what-if page stays below, so that it can be sent by email."""
 
 _MAX_STOPS = 11
+_MAX_OPTIONS = 30
 _MAX_SETTINGS = 250
 """The most settings in an offline page. Beyond it, short delays and less busy staff lose their sliders."""
 
@@ -40,18 +41,19 @@ def build_offline_page(explorer: Explorer, language: str | None, progress: Progr
     """
     header = explorer.describe()
     sliders = select_offline_sliders(header["sliders"])
-    settings = list_settings(sliders)
+    settings: list[tuple[dict[str, int], str | None]] = [(values, None) for values in list_settings(sliders)]
+    settings += [({}, option) for option in header["options"][:_MAX_OPTIONS]]
     snapshots, failures = [], []
-    for done, values in enumerate(settings):
+    for done, (values, option) in enumerate(settings):
         if progress is not None:
             progress(done, len(settings))
         try:
-            snapshots.append(explorer.evaluate(values).to_dict())
+            snapshots.append(explorer.evaluate(values, option=option).to_dict())
         except InputError as error:
-            if not values:
+            if not done:
                 raise
             # One impossible setting must not discard all the others.
-            failures.append({"values": values, "error": translate_error(error)})
+            failures.append({"values": values, "option": option, "error": translate_error(error)})
     header = {**header, "sliders": sliders, "models": [header["model"]] if header["model"] else []}
     today = _remove_town(snapshots[0]["today"])
     towns = [row["market"] and row["market"]["town"] for row in (each["what_if"] for each in snapshots)]

@@ -16,7 +16,8 @@ class StepFigures:
     touchpoint : the touchpoint for which customers wait.
     kind : ``queue`` (during a visit), ``work`` (without the customer) or ``delay`` (between two visits).
     wait_mean_min, wait_p90_min : the mean and the 90th percentile of the wait in a queue.
-    days : the mean calendar days of work, or of a delay as the map plans it. An overloaded team has none.
+    days : the mean calendar days of work, or of the delays that lead to the touchpoint. Those of a need
+        without outcomes are as the map plans them. An overloaded team has none.
     withdrawn_fraction : the share of all cases that are withdrawn during a delay.
     backlog : the mean number of files.
     overload_per_day : the daily growth of the backlog, which can be 0, if the team is overloaded.
@@ -66,7 +67,7 @@ class BranchFigures:
     queue_start_min, queue_step_min : start and length of the intervals of ``queue_length``, in minutes.
     queue_length : mean number of customers in all queues, by time of day. This curve always comes from a
         separate simulation of the first weeks at the first branch, without churn.
-    unhappy, neutral, happy : shares of visits with a score below 0, from 0 to 0.3, and of 0.3 or more.
+    unhappy, neutral, happy : shares of cases with a score below 0, from 0 to 0.3, and of 0.3 or more.
     successes_per_day, success_fraction : cases that end in a success; None for a map without outcomes.
     wait_p90_min : the wait that one customer in ten exceeds, in minutes.
     steps : the waits at each step, in the order of the map.
@@ -119,7 +120,7 @@ class MarketFigures:
 
     Attributes
     ----------
-    told_good, told_bad : number of people who are told about a good or a bad visit.
+    told_good, told_bad : good and bad stories heard.
     satisfied_customers : share of customers who are satisfied at the end.
     lost : number of customers who leave.
     customers_end : number of customers at the end, including new customers.
@@ -179,7 +180,7 @@ class MarketEffect:
     word_of_mouth_share : ``word_of_mouth`` as a share of ``customers``; None if the change is less than one
         customer or the share is not between 0 and 1.
     npv : the 3-year net present value of the what-if.
-    annual_cost : change in the annual staff cost.
+    annual_cost : change in the annual staff cost, plus the option's ``cost_per_year``.
     retained_low, retained_high : the likely range of the what-if's `MarketFigures.retained`, given today's.
     """
 
@@ -227,6 +228,7 @@ class Snapshot:
     effect : the differences in customers and money; None as long as ``what_if.market`` is None.
     judgement : the decision on the what-if; None until the figures are final, or if nothing is changed.
     moves : a phrase for each slider that differs from today, by language.
+    option : the scenario's own option from which the what-if starts, if any.
     """
 
     values: dict[str, int]
@@ -241,6 +243,7 @@ class Snapshot:
     effect: MarketEffect | None
     judgement: Judgement | None = None
     moves: dict[str, list[str]] = field(default_factory=dict, repr=False)
+    option: str | None = field(default=None, repr=False)
 
     def to_dict(self) -> dict[str, Any]:
         """Return the results of the what-if as nested dictionaries and lists that can be saved as JSON."""

@@ -6,12 +6,12 @@ The simulated scenario and the YAML for ``journeysim run`` come from the same da
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, get_args
 
 from journeysim.answer import estimate_customers
-from journeysim.errors import InputError, preview_value
+from journeysim.errors import InputError, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey import REMOVE, Document, Journey
 from journeysim.language import (
@@ -28,6 +28,7 @@ from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
 from journeysim.scenario import (
     DEFAULT_OPTION_NAME,
+    Option,
     Scenario,
     apply_arguments,
     load_scenario,
@@ -50,6 +51,8 @@ MODELS: tuple[str, ...] = get_args(WordOfMouthForm.model_fields["model"].annotat
 _COMPARISON_KEYS = ("description", "options", "baseline", "grid", "contrasts", "variants", "replications")
 """The keys of a scenario that describe its own comparison, which the what-if replaces."""
 _DATED_OPTION_KEYS = ("period", "half_life_months", "new_customers")
+_LASTING_KEYS = ("add", "remove", "cost_per_year", "cost_once")
+"""The keys of a baseline that another option cannot undo by setting a value."""
 _FILE_KEYS = ("journey", "behaviour", "file")
 
 
@@ -64,6 +67,25 @@ class Baseline:
     scenario: Scenario  # the loaded scenario, whose only option is today
     customers_assumed: bool = False  # whether the number of customers was estimated from the visits
     no_market_reason: str | None = None  # why the map cannot have a market
+    original: Scenario | None = None  # the scenario as it was given, with its own options
+    option: str | None = None  # the one of them from which the what-if starts
+    entry: Mapping[str, Any] = field(default_factory=dict)  # that option, as written in a scenario file
+
+    @property
+    def own_options(self) -> list[Option]:
+        """The given scenario's options, other than its baseline."""
+        given = self.original or self.scenario
+        return [each for each in given.options if each.name != given.baseline]
+
+    def with_option(self, name: str | None) -> Baseline:
+        """Return a copy whose what-ifs start from one of `own_options`, or raise `InputError`."""
+        if name is None:
+            return self
+        if name not in (names := [each.name for each in self.own_options]):
+            problem = "the name of one of the scenario's options is required"
+            raise InputError.at("option", problem, preview_value(name), suggest_name(str(name), names))
+        assert self.original is not None
+        return replace(self, option=name, entry=_read_entry(self.original, name))
 
     @property
     def model(self) -> str | None:
@@ -81,16 +103,35 @@ class Baseline:
         InputError
             If a change is invalid, or would also change today's results.
         """
-        if not changes:
+        if not changes and self.option is None:
             return self.scenario
-        scenario = apply_arguments(self.scenario, None, {"options": _build_options(changes)})
+        self._check_independence()
+        scenario = apply_arguments(self.scenario, None, {"options": self._build_options(changes)})
         before, after = self.scenario.baseline_option, scenario.baseline_option
         # A new rival joins the baseline's list of banks, and some changes rule out a map's recorded days.
         banks = [0 if each.market is None else len(each.market.banks) for each in (before, after)]
         if banks[0] != banks[1] or before.journey.document.data != after.journey.document.data:
             problem = "these changes require today to be simulated differently"
-            raise InputError.at("changes", problem, ", ".join(changes), "compare them with journeysim.run")
+            raise InputError.at(
+                self.option or "changes", problem, ", ".join(changes), "compare them with journeysim.run"
+            )
         return scenario
+
+    def _build_options(self, changes: Mapping[str, Any]) -> dict[str, Any]:
+        what_if = {**self.entry, "set": {**self.entry.get("set", {}), **convert_value(changes)}}
+        return {DEFAULT_OPTION_NAME: {}} | ({WHAT_IF: what_if} if changes or self.option else {})
+
+    def _check_independence(self) -> None:
+        """Refuse an option that would inherit the baseline's own changes, which here apply to all."""
+        if self.original is None or self.option is None:
+            return
+        today, own = _read_entry(self.original, self.original.baseline), self.entry.get("set", {})
+        replaced = {path for path, value in own.items() if not str(value).startswith(("+", "-"))}
+        if any(today.get(key) for key in _LASTING_KEYS) or today.get("set", {}).keys() - replaced:
+            problem = (
+                "this option cannot be shown here, because the baseline has changes or costs that it lacks"
+            )
+            raise InputError.at(self.option, problem, hint="compare them with journeysim.run")
 
     def sketch_scenario(self, changes: Mapping[str, Any]) -> Scenario | None:
         """Quickly build an approximate scenario for previewing changes to one branch.
@@ -99,7 +140,7 @@ class Baseline:
         is None if there are several branches.
         """
         today = self.scenario.baseline_option
-        if not changes or today.branches > 1:
+        if not changes or self.option or today.branches > 1:
             return None
         what_if = replace(today, name=WHAT_IF, journey=today.journey.patched(changes))
         return replace(self.scenario, options=(today, what_if))
@@ -109,8 +150,8 @@ class Baseline:
 
         ``moves`` describes all the changes in each language, or is empty. It becomes the option's label.
         """
-        data = {**self.data, "options": _build_options(changes)}
-        for language, phrases in moves.items() if changes else ():
+        data = {**self.data, "options": self._build_options(changes)}
+        for language, phrases in moves.items() if changes or self.option else ():
             with use_language(language):
                 names = {WHAT_IF: capitalise(translate_lazy(join_names(phrases))), **label_baseline()}
             data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
@@ -143,8 +184,12 @@ def label_baseline() -> dict[str, str]:
     return {} if is_fine else {DEFAULT_OPTION_NAME: _("the status quo")}
 
 
-def _build_options(changes: Mapping[str, Any]) -> dict[str, Any]:
-    return {DEFAULT_OPTION_NAME: {}} | ({WHAT_IF: {"set": convert_value(changes)}} if changes else {})
+def _read_entry(original: Scenario, name: str) -> dict[str, Any]:
+    """Return an option as it is written in its scenario or, for a combination of a grid, as it would be."""
+    assert original.source is not None
+    document = original.source.document
+    written = document.data.get("options", {}).get(name, original.settings["options"][name])
+    return dict(_make_paths_absolute(written or {}, document.folder or Path()))
 
 
 def load_baseline(source: Source, customers: int | None, replications: int | None) -> Baseline:
@@ -178,8 +223,8 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
         written = data
         if market is not None:
             written = {key: value for key, value in data.items() if key != "days"} | {"market": market}
-        content = {**written, "options": _build_options({})}
-        return Baseline(written, scenario_from_document(replace(document, data=content)))
+        content = {**written, "options": {DEFAULT_OPTION_NAME: {}}}
+        return Baseline(written, scenario_from_document(replace(document, data=content)), original=original)
 
     given = {} if customers is None else {"customers": convert_value(customers)}
     if original.baseline_option.market is not None:

@@ -208,9 +208,9 @@ def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
 
 
 def describe_moves(
-    sliders: Sequence[Slider], values: Mapping[str, int], scenario: Scenario
+    sliders: Sequence[Slider], values: Mapping[str, int], scenario: Scenario, option: str | None = None
 ) -> dict[str, list[str]]:
-    """Return a phrase for each moved slider, such as "tellers cut from 4 to 3", by language."""
+    """Return a phrase for the option and each move, such as "tellers cut from 4 to 3", by language."""
 
     def describe(slider: Slider, value: int) -> str:
         is_calls = slider.kind == "visits" and scenario.baseline_option.journey.is_phone_line
@@ -231,7 +231,8 @@ def describe_moves(
     moves = {}
     for language in LANGUAGES:
         with use_language(scenario.spoken(language)):
-            moves[str(language)] = [
+            named = [f"“{translate_name(option)}”"] if option else []
+            moves[str(language)] = named + [
                 describe(each, values[each.name]) for each in sliders if each.name in values
             ]
     return moves

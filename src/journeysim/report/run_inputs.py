@@ -21,6 +21,10 @@ def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
     """
     if isinstance(source, Run):
         table: pl.DataFrame = getattr(source, name)
+        baseline = source.scenario.baseline
+        if "option" in table.columns and source.scenario.options[0].name != baseline:
+            # Figures give the baseline's colour to the first option.
+            return table.sort(pl.col("option") != baseline, maintain_order=True)
         return table
     given: object = source
     if isinstance(given, VariantComparison):

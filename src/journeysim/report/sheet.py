@@ -40,6 +40,7 @@ from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_targe
 from journeysim.report.run_inputs import select_table
 from journeysim.tables import to_polars
 from journeysim.text_tables import measure_display_width
+from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
 from journeysim.units import FloatArray
 
 # Palette from Okabe & Ito (2008), Color universal design. Each colour has its own dash pattern and marker for
@@ -119,11 +120,13 @@ def make_dot_styles(count: int) -> list[dict[str, Any]]:
 def _pair_with_colours(others: Sequence[Any], count: int) -> Iterator[tuple[str, Any]]:
     """Yield ``count`` pairs of a colour and a dash pattern or marker, to tell plotted series apart.
 
-    The pairing shifts each time the colours repeat.
+    The first series is the baseline. The pairing shifts each time the colours repeat.
     """
+    few = {1: (TEXT_COLOUR,), 2: (BASELINE_COLOUR, OPTION_COLOUR)}
+    colours = few.get(count, (BASELINE_COLOUR, *SEVERAL_OPTION_COLOURS))
     for number in range(count):
-        turn, colour = divmod(number, len(COLOURS))
-        yield COLOURS[colour], others[(colour + turn) % len(others)]
+        turn, colour = divmod(number, len(colours))
+        yield colours[colour], others[(colour + turn) % len(others)]
 
 
 def list_font_families() -> list[str]:

@@ -27,38 +27,35 @@ _TOPICS = {
         gettext_noop("On average *{now}* of 100 get it done, instead of {before}."),
     ),
     "dissatisfied": (
-        gettext_noop("{option}. How many leave with a bad story?"),
-        gettext_noop("On average *{now}* of 100 leave with a bad story, instead of {before}."),
+        gettext_noop("{option}. How many end dissatisfied?"),
+        gettext_noop("On average *{now}* of 100 end dissatisfied, instead of {before}."),
     ),
 }
 """The question and the answer by total. A lesson is about the first total that clearly changes."""
 _MIN_DAYS, _DEFAULT_DAYS = 20, 60
-"""A scenario of fewer open days, or one with a market, is simulated for the default number."""
+"""A scenario of fewer open days is simulated for the default number."""
 
 
 def build_journey_lessons(
     scenario: Scenario, options: Sequence[Option], start_progress: ProgressFactory
 ) -> list[Lesson]:
-    """Build a lesson for each of the options, from one run without the market."""
+    """Build a lesson for each of the options, from the run that ``journeysim run`` would make."""
     today = scenario.baseline_option
-    pairs = tuple(map(_leave_market, (today, *options)))
-    alone = replace(scenario, options=pairs, stop_rule=None, contrasts=(), has_break_even=False)
-    run = run_year(alone, start_progress(scenario.name, gettext_noop("simulations")))
+    long_enough = replace(scenario, options=tuple(map(_extend_days, scenario.options)))
+    run = run_year(long_enough, start_progress(scenario.name, gettext_noop("simulations")))
     return [_build_lesson(run, replace(scenario, options=(today, option))) for option in options]
 
 
-def _leave_market(option: Option) -> Option:
-    """Return an option without its market, and with enough days to see whole cases."""
-    if option.market is None and (len(option.days) >= _MIN_DAYS or option.journey.arrivals.recorded):
+def _extend_days(option: Option) -> Option:
+    """Return an option with enough days to see whole cases."""
+    if option.market is not None or len(option.days) >= _MIN_DAYS or option.journey.arrivals.recorded:
         return option
-    return replace(
-        option, market=None, days=list_open_days(option.journey, option.days[0].date, _DEFAULT_DAYS)
-    )
+    return replace(option, days=list_open_days(option.journey, option.days[0].date, _DEFAULT_DAYS))
 
 
 def _build_lesson(run: Run, pair: Scenario) -> Lesson:
     name = pair.options[1].name
-    content = build_slide(run, compare=name)
+    content = build_slide(run, compare=name, with_queues=True)
     before, after = content.bands
     topic = next((key for key in _TOPICS if after.totals[key].is_changed), "gave_up")
     (question, answer), total = map(_, _TOPICS[topic]), after.totals[topic]

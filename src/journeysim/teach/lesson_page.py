@@ -143,7 +143,7 @@ class LessonPage:
             },
             # the name of the behaviour, if the counts of a day depend on its parameters
             "behaviour": _(lesson.today.behaviour.behaviour) if shows_feelings else "",
-            # None if no customer had a good visit in one branch and a bad visit in the other
+            # None if the change affects no visit
             "followed": choose_followed_customer(name, today, changed, pile, watched),
             # the question's metric for both branches: the median, then the value on each of the 20 days
             "usual_day": [round(side[pile]) for side in (results.typical.today, results.typical.changed)],
@@ -228,7 +228,8 @@ _FOLDERS = (ANIMATION_FOLDER, Path(__file__).parent / "page")
 _SCRIPTS = (
     "trace.js", "figures.js", "people.js", "cause.js", "scene.js", "film.js", "person.js", "days.js",
     "year.js", "hands.js", "quiz.js", "case.js", "screens.js", "lunch_scene.js", "lunch.js",
-    "lunch_cards.js", "crowd.js", "player.js", "journey_lesson.js", "controls.js", "page.js",
+    "lunch_cards.js", "staff.js", "crowd.js", "player.js", "stories.js", "journey_lesson.js",
+    "controls.js", "page.js",
 )  # fmt: skip
 
 

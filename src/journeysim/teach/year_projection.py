@@ -20,6 +20,7 @@ from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES,
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
+from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.retention.churn import BASE_REASONS
 from journeysim.running import Progress
 from journeysim.scenario import Scenario, compute_run_id
@@ -52,6 +53,8 @@ class YearProjection:
     reasons: Mapping[str, float] = field(default_factory=dict)  # percentage of today's churn, by reason
     # 80% range of the difference in ``customers_end`` across replications; empty if there are too few
     percentiles: Sequence[float] = ()
+    # bad stories ``told`` and ``heard`` in a year, for the left and right branch; only in generated lessons
+    stories: Mapping[str, Sequence[int]] = field(default_factory=dict)
 
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
         """Return how much a change to a branch shifts a metric on average, or None if not significant."""
@@ -99,6 +102,8 @@ def project_years(
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
             years[year_id] = _summarise_year(result, left, right, year_id)
+            if lesson.folder is None:
+                years[year_id] = replace(years[year_id], stories=_count_stories(result, (left, right)))
             save_year(lesson, asdict(years[year_id]))
     return [years.get(year_id) for year_id in ids]
 
@@ -190,6 +195,17 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
         reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
         percentiles=[round(end, 1) for end in gains.percentiles] if has_range else [],
     )
+
+
+def _count_stories(result: Run, sides: Sequence[str]) -> dict[str, list[int]]:
+    """Return the bad stories that are told and heard in an average year under each option."""
+    market = result.scenario.baseline_option.market
+    assert market is not None
+    years = market.months / MONTHS_PER_YEAR
+    return {
+        key: [round(get_samples(result, side, metric).values.mean() / years) for side in sides]
+        for key, metric in (("told", "bad_stories"), ("heard", "told_bad"))
+    }
 
 
 def count_initial_customers(lesson: Lesson) -> int:

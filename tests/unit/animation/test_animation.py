@@ -280,3 +280,20 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     assert page.locator(".trail li:first-child:visible").count() == 2
     go_to(page, "later")
     assert len(page.evaluate("journeysim.quiz()")) == 1
+
+
+def test_staff_are_busy_while_they_serve_and_never_free_before_a_queue(show, files):
+    moments = show(files["counter"]).evaluate(
+        """() => Array.from({length: 70}, (_, i) => {
+            journeysim.seek(100 * i);
+            return journeysim.player.crowds.map((crowd, band) => [
+                ...crowd.count(100 * i).columns.slice(0, 2).map(({present}) => present),
+                journeysim.player.panels[band].staffing[1].textContent,
+            ]);
+        })"""
+    )
+    for tellers, course in enumerate(zip(*moments, strict=True), start=1):
+        assert {served for _waiting, served, _label in course} == {*range(tellers + 1)}
+        for waiting, served, label in course:
+            assert label == f"{served} of {tellers} busy"
+            assert served == tellers or not waiting

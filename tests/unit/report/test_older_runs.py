@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import shutil
+import subprocess
+import sys
 from dataclasses import replace
 
 import polars as pl
@@ -111,3 +113,41 @@ def test_every_kept_run_is_drawn(folder, tmp_path):
 
 def test_run_of_this_version_has_no_warning(tmp_path):
     assert WARNING not in " ".join(list_notes(save_run(tmp_path, steps=False, versions_ago=0)))
+
+
+@pytest.mark.slow
+def test_older_run_with_steps_has_as_many_dissatisfied_as_its_table_by_outcome(tmp_path):
+    folder = shutil.copytree(ROOT / "tests/kept/3/runs/cards-step-by-step-b5335e40", tmp_path / "run")
+    run = journeysim.open_run(folder)
+    rows = run.metrics.filter(option=run.scenario.baseline, scope="outcome")
+    table = rows.pivot("metric", index=["replication", "name"], values="value")
+    bad = (table["cases_per_day"] * (1 - table["satisfied_cases_fraction"])).sum()
+    content = build_slide(run)
+    assert content.bands[0].totals["dissatisfied"].value == pytest.approx(bad / table["cases_per_day"].sum())
+    ledger = content.figures.tallies[0].sample.ledger
+    assert ledger["case_score"].equals(ledger["visit_score"])
+
+
+def test_a_saved_run_is_sampled_once_unless_the_cache_is_damaged(tmp_path, monkeypatch):
+    folder = save_run(tmp_path, steps=False, versions_ago=0).folder
+    monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
+    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
+    replay, replays = sample._replay_branch, []
+    monkeypatch.setattr(sample, "_replay_branch", lambda *args: replays.append(args) or replay(*args))
+
+    def read_ledger():
+        run = journeysim.open_run(folder)
+        return sample.sample_cases(run, run.scenario.options)[0].ledger
+
+    assert (first := read_ledger()).equals(read_ledger())
+    assert len(replays) == 1
+    (entry,) = (tmp_path / "cache").iterdir()
+    entry.write_bytes(b"damaged" + entry.stem.encode())
+    assert read_ledger().equals(first)
+    assert len(replays) == 2
+
+
+@pytest.mark.slow
+def test_drawings_and_reports_do_not_import_scipy():
+    code = "import sys, journeysim.report; sys.exit('scipy' in sys.modules)"
+    subprocess.run([sys.executable, "-c", code], check=True)

@@ -79,8 +79,18 @@ def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
         )
         if watched and tuple(ended) == get_piles(found, days):
             scores = [day.scores.score[place] for day, place in zip(days, both, strict=True)]
+            waits = {
+                pile: day.simulated.steps.compute_waits()[day.simulated.steps.visit == place].sum()
+                for pile, day, place in zip(ended, days, both, strict=True)
+            }
+            looks_alike = "gave_up" in waits and waits["gave_up"] - waits["fine"] < to_ticks(3)
             candidates.append(
-                (*compute_ranking_criteria(lesson, days, both), -abs(scores[0] - scores[1]), both)
+                (
+                    looks_alike,
+                    *compute_ranking_criteria(lesson, days, both),
+                    -abs(scores[0] - scores[1]),
+                    both,
+                )
             )
     assert sorted(get_piles(found, days)) == sorted(["fine", lesson.file.show.pile])
     assert found.visits == min(candidates)[-1]

@@ -108,6 +108,10 @@ function startPage() {
   MOOD_NAMES.forEach((name, mood) =>
     appendBox($("#legend"), "", {}, "span").append(player.createFace(mood), translate(name)),
   );
+  const services = animation.bands.flatMap(({ staff }) => staff.flatMap((group) => group.services));
+  const addKey = (text) => appendBox($("#legend"), "", {}, "span").append(translate(text));
+  if (services.length) addKey("staff: ■ busy □ free");
+  if (services.some(([, , , id]) => id === null)) addKey("● other customers");
   $("#speed").append(...SPEEDS.map((speed) => new Option(`${speed}×`, speed, false, speed === 1)));
   $("#speed").ariaLabel = translate("Playback speed");
   Object.assign($("#time"), { max: animation.length, ariaLabel: translate("Simulated time") });

@@ -20,6 +20,7 @@ class Crowd {
   // `hop` is the time that a face takes to walk to the next column.
   constructor(animation, band, hop) {
     Object.assign(this, { animation, band, hop, columns: animation.columns });
+    this.staff = new Staff(animation, band);
     this.people = band.people.map((packed) => this.unpack(packed));
     const stays = this.people.flatMap((person) => person.stays).sort((a, b) => a.setsOff - b.setsOff);
     this.staysByColumn = this.columns.map((_, column) => stays.filter((stay) => stay.column === column));
@@ -102,7 +103,8 @@ class Crowd {
   }
 
   // Return the x, y and size of a face. A wait fills from its exit.
-  getSeat({ column, isWait, y }, rank) {
+  getSeat({ column, isWait, y, desk }, rank) {
+    if (desk) return desk;
     const [{ x, width }, { size }] = [this.band.blocks[column], this.pens[column]];
     const front = isWait ? x + width - size / 2 : x + width / 2;
     return [Math.max(x + Math.min(size, width) / 2, front - rank * size), y, size];
@@ -183,7 +185,7 @@ class Crowd {
   // Return the exact counts at a time, which do not wait for the faces to walk.
   count(time) {
     const columns = this.columns.map(() => ({ present: 0, enquiries: 0, gave_up: 0, lost: 0, finished: 0 }));
-    const totals = { ended: 0, rated: 0, finished: 0, gave_up: 0, lost: 0, good: 0, bad: 0 };
+    const totals = { ended: 0, finished: 0, gave_up: 0, lost: 0, good: 0, bad: 0 };
     for (const { stays, enquiries, ending, end, score } of this.people) {
       if (time < stays[0].start) continue;
       for (const [column, start] of enquiries) columns[column].enquiries += start >= 0 && start <= time;
@@ -195,9 +197,7 @@ class Crowd {
       totals.ended++;
       totals[ending.kind]++;
       columns[stays.at(-1).column][ending.kind]++;
-      if (score === null) continue;
-      totals.rated++;
-      totals[this.classifyScore(score) === BAD_FACE ? "bad" : "good"]++;
+      totals[score !== null && this.classifyScore(score) === BAD_FACE ? "bad" : "good"]++;
     }
     return { columns, totals };
   }
@@ -229,6 +229,9 @@ function createCrowds(animation) {
   const size = Math.max(FACE_SIZES.walking, crowded);
   const fitStep = (column) => ({ size, rows: Math.min(countPeak(column), Math.floor(lane.height / size)) });
   const pens = waits.map((pen, column) => (pen ? fitPen(column, size) : fitStep(column)));
-  for (const crowd of crowds) crowd.takeSeats(pens);
+  for (const crowd of crowds) {
+    crowd.takeSeats(pens);
+    crowd.staff.seatCustomers(crowd.people, size);
+  }
   return crowds;
 }

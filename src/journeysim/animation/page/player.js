@@ -4,7 +4,7 @@
 const STILL_FRAME_MS = 1000;
 const CANVAS_MARGIN = 0.15; // in inches, for the faces at the edge of a band
 const [HOUR_S, DAY_S] = [3600, 86400];
-const TOTALS = { finished: "", gave_up: "give up", good: "good story", bad: "bad story" };
+const TOTALS = { finished: "", gave_up: "give up", good: "satisfied", bad: "dissatisfied" };
 const TOTAL_FACES = { gave_up: GAVE_UP_FACE, good: GOOD_FACE, bad: BAD_FACE };
 
 function formatSpan(seconds) {
@@ -49,6 +49,8 @@ class JourneyPlayer {
     this.panels = animation.bands.map((band) => this.buildPanel(band));
     this.canvas.onclick = (event) => this.pick(event);
     this.canvas.onpointermove = (event) => (this.canvas.style.cursor = this.findFace(event) ? "pointer" : "");
+    const style = getComputedStyle(root);
+    this.staffColours = { ink: style.getPropertyValue("--desk"), grey: style.getPropertyValue("--soft") };
     this.setMotion();
     reducedMotionQuery.addEventListener("change", () => this.setMotion());
     new ResizeObserver(() => this.fit()).observe(this.sheet);
@@ -106,6 +108,7 @@ class JourneyPlayer {
     });
     return {
       exits,
+      staffing: columns.map(({ x, width }) => appendBox(this.sheet, "staffing", { x: x + width / 2, y: band.lane.y })),
       present,
       totals,
       summary: appendBox(side, "summary"),
@@ -121,11 +124,20 @@ class JourneyPlayer {
       setText(node, count ? formatNumber(count) : "");
     }
     for (const { key, count, percent, bar } of totals) {
-      const share = counts.totals[key] / counts.totals[key === "good" || key === "bad" ? "rated" : "ended"];
+      const share = counts.totals[key] / counts.totals.ended;
       setText(count, formatNumber(counts.totals[key]));
       setText(percent, share >= 0 ? `${Math.round(100 * share)}%` : "");
       bar.style.setProperty("--share", (share || 0).toFixed(2));
     }
+  }
+
+  showStaffing({ staffing }, servers) {
+    staffing.forEach((node, column) => {
+      const here = servers.filter((server) => server.column === column);
+      const busy = here.filter(({ service }) => service).length;
+      setText(node, here.length ? formatMessage("{busy} of {n} busy", { busy, n: here.length }) : "");
+      node.title = [...new Set(here.map(({ group }) => group.name))].join(" + ");
+    });
   }
 
   // Return the time on the clock, and its date.
@@ -185,12 +197,17 @@ class JourneyPlayer {
 
   draw() {
     this.panels.forEach((panel, i) => this.showCounts(panel, this.crowds[i].count(this.time)));
+    this.panels.forEach((panel, i) => this.showStaffing(panel, this.crowds[i].staff.listPresent(this.time)));
     this.#faces = this.crowds.flatMap((crowd) => crowd.listFaces(this.time));
     this.#faces.sort((a, b) => (a.mood === GAVE_UP_FACE) - (b.mood === GAVE_UP_FACE));
     if (!this.pixelsPerInch) return;
     const [ctx, scale] = [this.canvas.getContext("2d"), this.pixelsPerInch];
     ctx.resetTransform();
     ctx.clearRect(0, 0, this.canvas.width, this.canvas.height);
+    ctx.setTransform(scale, 0, 0, scale, 0, -this.area.y * scale);
+    ctx.globalAlpha = this.followed === null ? 1 : 0.1;
+    for (const { staff } of this.crowds) staff.draw(ctx, this.time, this.staffColours);
+    ctx.resetTransform();
     for (const { person, mood, spot, opacity } of this.#faces) {
       const [x, y, side] = [spot[0] * scale, (spot[1] - this.area.y) * scale, Math.ceil(spot[2] * scale)];
       ctx.globalAlpha = this.followed === null ? opacity : 0.1 * opacity;
@@ -284,12 +301,12 @@ class JourneyPlayer {
   summarise(crowd, person) {
     const { ending, end, score, stays, isWhole } = person;
     if (!ending) return [translate("Still on the way when the simulation ends.")];
-    const story = crowd.classifyScore(score) === BAD_FACE ? "Leaves with a bad story." : "Leaves with a good story.";
+    const feeling = crowd.classifyScore(score) === BAD_FACE ? "Leaves dissatisfied." : "Leaves satisfied.";
     const lines = [
       isWhole
         ? formatMessage("after {time}", { time: formatSpan(end - stays[0].start) })
         : translate("Began before the simulation."),
-      score === null ? "" : translate(story),
+      score === null ? "" : translate(feeling),
     ];
     const face = this.createFace(crowd.getFinalMood(person));
     return [face, createElement("b", "", ending.title), ...lines.map((line) => createElement("span", "", line))];

@@ -8,6 +8,7 @@ const ROW_NAMES = { today: "Today", what_if: "What if" };
 const state = {
   language: chooseLanguage(),
   values: {}, // the sliders that differ from today, by name
+  option: null, // the scenario's own option that is shown instead
   model: header.model,
   snapshot: null, // the latest results, which can belong to earlier slider positions
   problem: null, // a function that returns why the simulation stopped
@@ -141,17 +142,18 @@ const tiles = createSliderTiles();
 // Return whether the latest results belong to the sliders and the model as they are now.
 const isSnapshotCurrent = () =>
   Boolean(state.snapshot) &&
-  haveSameValues(state.snapshot.values, state.values) &&
+  isSameWhatIf(state.snapshot, state) &&
   state.snapshot.model === state.model;
 
-function requestResults(values = state.values) {
-  Object.assign(state, { values, problem: null });
-  results.request(values, state.model);
+// Show new slider positions or an option. Without arguments, ask for the current what-if again.
+function requestResults(values = state.values, option = values === state.values ? state.option : null) {
+  Object.assign(state, { values, option, problem: null });
+  results.request({ values, option, model: state.model });
   render();
 }
 
 function showSnapshot(snapshot) {
-  state.snapshot = snapshot;
+  state.snapshot = alignJourneys(snapshot);
   render();
 }
 
@@ -216,6 +218,9 @@ function renderLabels() {
   const [label, menu] = $("#model").children;
   setText(label, (menu.ariaLabel = translate("Word of mouth")));
   for (const option of menu.options) setText(option, translate(MODEL_NAMES[option.value] ?? option.value));
+  const options = [($("#option").ariaLabel = translate("Choose an option")), ...getLocalText().options];
+  options.forEach((name, i) => setText($("#option").options[i], name));
+  if ($("#option").value !== (state.option ?? "")) $("#option").value = state.option ?? "";
   setText($("#reset"), translate("Back to today"));
   setText($("#copy"), translate(state.isCopied ? "Copied" : "Copy as scenario"));
 }
@@ -325,6 +330,9 @@ function startPage() {
     state.model = menu.value;
     requestResults();
   };
+  $("#option").append(...["", ...header.options].map((name) => new Option(name, name)));
+  $("#option").hidden = !header.options.length;
+  $("#option").onchange = () => requestResults({}, $("#option").value || null);
   $("#reset").onclick = () => requestResults({});
   $("#copy").onclick = copyScenario;
   $("#language").onclick = switchLanguage;

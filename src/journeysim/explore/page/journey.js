@@ -7,6 +7,24 @@ const isOverloaded = (figures) => (figures?.overload_per_day ?? null) !== null;
 // Return the length of a step's bar, in the journey's main unit. An overloaded step has no stable duration.
 const getStepLength = (step) => (header.takes_days ? step.days : step.wait_mean_min) ?? 0;
 
+// Return a snapshot whose two rows list the same steps, although an option can add or remove some.
+function alignJourneys(snapshot) {
+  const [today, whatIf] = [snapshot.today, snapshot.what_if].map(({ branch }) => branch);
+  const blank = (figures) => figures && Object.fromEntries(Object.keys(figures).map((name) => [name, null]));
+  const blankStep = (step) => ({ ...blank(step), touchpoint: step.touchpoint, kind: step.kind });
+  const added = [...whatIf.steps];
+  const matched = today.steps.map((step) => {
+    const at = added.findIndex(({ touchpoint, kind }) => touchpoint === step.touchpoint && kind === step.kind);
+    return at < 0 ? blankStep(step) : added.splice(at, 1)[0];
+  });
+  const cases = whatIf.cases ?? (today.cases && { ...blank(today.cases), days: 0 });
+  return {
+    ...snapshot,
+    today: { ...snapshot.today, branch: { ...today, steps: [...today.steps, ...added.map(blankStep)] } },
+    what_if: { ...snapshot.what_if, branch: { ...whatIf, cases, steps: [...matched, ...added] } },
+  };
+}
+
 // Return the positions of the steps to show, in the order of the journey. A small card has room for the longest waits.
 function chooseSteps(rows, limit) {
   const getRank = (step) => (isOverloaded(step) ? 1e9 : 1e3 * getStepLength(step) + (step.wait_mean_min ?? 0) / 1e3);

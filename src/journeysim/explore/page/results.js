@@ -7,8 +7,8 @@ class LiveResults {
   isWaiting = false;
   next = null; // the newest request, if it has not been sent yet
 
-  request(values, model) {
-    this.next = new URLSearchParams(model ? { ...values, model } : values);
+  request({ values, option, model }) {
+    this.next = new URLSearchParams({ ...values, ...(model && { model }), ...(option && { option }) });
     if (!this.isWaiting) this.send();
   }
 
@@ -58,15 +58,17 @@ async function* readLines(response) {
 class StoredResults {
   stored = readPack(pageData.pack);
 
-  async request(values) {
+  async request(wanted) {
     const { today, snapshots, towns, failures } = await this.stored;
-    const failure = failures.find((each) => haveSameValues(each.values, values));
+    const failure = failures.find((each) => isSameWhatIf(each, wanted));
     if (failure) return showProblem(() => failure.error[state.language]);
-    const index = snapshots.findIndex((snapshot) => haveSameValues(snapshot.values, values));
+    const index = snapshots.findIndex((snapshot) => isSameWhatIf(snapshot, wanted));
+    if (index < 0) return showProblem(() => translate("This saved page has no room for more options."));
     const addTown = (row, town) => ({ ...row, market: row.market && { ...row.market, town } });
     const snapshot = snapshots[index];
     showSnapshot({ ...snapshot, today: addTown(today, towns[0]), what_if: addTown(snapshot.what_if, towns[index]) });
   }
 }
 
-const haveSameValues = (one, other) => header.sliders.every(({ name }) => one[name] === other[name]);
+const isSameWhatIf = (one, other) =>
+  one.option === other.option && header.sliders.every(({ name }) => one.values[name] === other.values[name]);

@@ -28,7 +28,7 @@ function layOutTown(people, { top, w, h }) {
   return { positions, radius: 0.42 * Math.min(across, down) };
 }
 
-const getStoryColour = () => (state.sign < 0 ? colours.unhappy : colours.waiting);
+const getStoryColour = () => (state.sign < 0 ? colours.unhappy : colours.fine);
 
 // Draw a diamond, which is ringed if only the what-if has it, and hollow if only today has it.
 function drawStoryMark(ctx, [x, y], radius, { isHollow, isRinged }) {

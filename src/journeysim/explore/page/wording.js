@@ -30,7 +30,7 @@ const getLocalText = () => pageData.texts[state.language];
 const capitalise = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 function getStepName(touchpoint, isDelay) {
-  const step = getLocalText().names[touchpoint];
+  const step = getLocalText().names[touchpoint] ?? touchpoint.replaceAll("_", " ");
   return isDelay ? formatMessage("Wait for {step}", { step }) : capitalise(step);
 }
 
@@ -190,8 +190,8 @@ function writeHeadline({ moves, today, what_if, effect, judgement, final, warm_u
 }
 
 // Return { text, tone } entries for the line below the answer: the range of the effect, the money and the verdict.
-function writeDetails({ values, effect, judgement }) {
-  if (!Object.keys(values).length) {
+function writeDetails({ values, option, effect, judgement }) {
+  if (!option && !Object.keys(values).length) {
     const hint = pageData.pack
       ? formatMessage("Move the first slider, and one other slider at a time.")
       : formatMessage("Move a slider to see what changes.");

@@ -4,13 +4,13 @@ const INK = "#18222c";
 // The visit outcomes, followed by the people told about a bad visit.
 const PILES = ["gave_up", "unhappy", "fine", "told_bad"];
 const [GAVE_UP, UNHAPPY, FINE, TOLD_BAD] = [0, 1, 2, 3];
-const PILE_LABELS = ["gave up", "dissatisfied", "satisfied", "heard a bad story"];
+const PILE_LABELS = ["gave up", "dissatisfied", "satisfied", "bad stories heard"];
 const colours = {};
 const spriteCache = new Map();
 
 function readColours() {
   const style = getComputedStyle(document.documentElement);
-  const names = "ink soft card line desk off followed waiting lit unlit shut slat street skin hair staff";
+  const names = "ink soft card line desk off followed waiting lit unlit shut slat street skin hair staff baseline option";
   for (const name of [...names.split(" "), ...PILES]) colours[name] = style.getPropertyValue(`--${name}`).trim();
 }
 

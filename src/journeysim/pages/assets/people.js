@@ -143,19 +143,19 @@ const getCustomerSprite = (colour, radius, edge = colours.card, isOut = false) =
   map?.is_phone ? getCallerSprite(colour, 0.9 * radius, edge, isOut) : getPersonSprite(colour, radius, edge);
 
 // Draw a face. `mood` ranges from -1 (frown) to 1 (smile).
-function drawFace(ctx, x, y, r, mood, colour = colours.skin) {
+function drawFace(ctx, x, y, r, mood, colour = colours.skin, ink = INK) {
   drawDisc(ctx, colour, x, y, r);
   ctx.beginPath();
   ctx.arc(x, y, r, Math.PI, 0);
   ctx.quadraticCurveTo(x, y - 0.55 * r, x - r, y);
   ctx.fillStyle = colours.hair;
   ctx.fill();
-  for (const side of [-1, 1]) drawDisc(ctx, INK, x + 0.38 * side * r, y + 0.08 * r, 0.14 * r);
+  for (const side of [-1, 1]) drawDisc(ctx, ink, x + 0.38 * side * r, y + 0.08 * r, 0.14 * r);
   const corners = y + (0.55 - 0.11 * mood) * r;
   ctx.beginPath();
   ctx.moveTo(x - 0.4 * r, corners);
   ctx.quadraticCurveTo(x, y + (0.55 + 0.35 * mood) * r, x + 0.4 * r, corners);
-  Object.assign(ctx, { lineCap: "round", lineWidth: 0.18 * r, strokeStyle: INK });
+  Object.assign(ctx, { lineCap: "round", lineWidth: 0.18 * r, strokeStyle: ink });
   ctx.stroke();
 }
 

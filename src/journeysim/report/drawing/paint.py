@@ -30,12 +30,13 @@ from journeysim.report.drawing.shapes import (
     TextBlock,
 )
 from journeysim.report.sheet import list_font_families, quiet_style
+from journeysim.tones import BAD_COLOUR, BASELINE_COLOUR, OPTION_COLOUR
 
 _BACKGROUND = "#FFFFFF"
 # Dark enough for white text. In greyscale, stages can still be identified by position and name.
 _STAGE_COLOURS = ("#24486B", "#2F6F73", "#5B4A7D", "#8A4B32", "#4A6132", "#7A3B5E", "#3C5A8C")
-_ROUTE_COLOUR, _VISIBILITY_COLOUR, _SIMULATED_COLOUR = "#62707E", "#16202B", "#0B3C66"
-_WORST_COLOUR, _GOLDEN_COLOUR, _BEFORE_COLOUR = "#D55E00", "#E6A700", "#9AA3AC"
+_ROUTE_COLOUR, _VISIBILITY_COLOUR = "#62707E", "#16202B"
+_GOLDEN_COLOUR = "#E6A700"
 _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
     StrokeKind.ROUTE: (_ROUTE_COLOUR, "-"),
     StrokeKind.LATER: (_ROUTE_COLOUR, (0, (4, 2))),
@@ -137,10 +138,10 @@ def _paint_panel(panel: Panel) -> list[Artist]:
     if panel.surface is PanelKind.CHANGE:
         return [_make_rounded_box(box, face=_BACKGROUND, edge="#5C6874", width=0.8)]
     faces = {
-        PanelKind.BEFORE: _BEFORE_COLOUR,
+        PanelKind.BEFORE: BASELINE_COLOUR,
         PanelKind.RESEARCH: "#FFF3B8",
         PanelKind.BAND: _lighten_colour(tone),
-        PanelKind.SIMULATED: _SIMULATED_COLOUR,
+        PanelKind.SIMULATED: OPTION_COLOUR,
         PanelKind.TAIL: "#9DB6CC",
     }
     return [_make_rectangle(box, face=faces[panel.surface])]
@@ -262,8 +263,8 @@ def _paint_worst_point(icon: Icon) -> list[Artist]:
     corners = [(box.x, box.y + box.height * 0.12), (box.right, box.y + box.height * 0.12)]
     corners.append((box.middle, box.bottom))
     return [
-        _make_disc(icon, _BACKGROUND, "#7A2B00"),
-        _make_polygon(corners, _WORST_COLOUR),
+        _make_disc(icon, _BACKGROUND, BAD_COLOUR),
+        _make_polygon(corners, BAD_COLOUR),
     ]
 
 

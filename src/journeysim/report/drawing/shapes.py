@@ -17,7 +17,6 @@ from itertools import pairwise
 import numpy as np
 from matplotlib.font_manager import FontProperties
 from matplotlib.textpath import text_to_path
-from scipy.interpolate import PchipInterpolator
 
 from journeysim.report.sheet import list_font_families, wrap_lines
 from journeysim.tones import BETTER, WORSE
@@ -232,12 +231,16 @@ def interpolate_curve(points: Mapping[float, float]) -> tuple[tuple[float, float
 
     ``points`` maps x to y, in order of increasing x.
     """
-    at = list(points)
-    x = np.concatenate(
-        [*(np.linspace(a, b, _CURVE_POINTS, endpoint=False) for a, b in pairwise(at)), at[-1:]]
-    )
-    y = PchipInterpolator(np.array(at), np.array(list(points.values())))(x)
-    return tuple(zip(x.tolist(), y.tolist(), strict=True))
+    x, y = np.array([*points.items()]).T
+    widths, rises = np.diff(x), np.diff(y)
+    before, after = (rises / widths)[:-1], (rises / widths)[1:]
+    # The harmonic mean of the adjacent slopes keeps each cubic piece monotone (Butland 1980).
+    inner = np.divide(2 * before * after, before + after, out=np.zeros_like(after), where=before * after > 0)
+    slopes = np.array([rises[0] / widths[0], *inner, rises[-1] / widths[-1]])
+    t = np.linspace(0, 1, _CURVE_POINTS, endpoint=False)[:, np.newaxis]
+    bend = widths * t * (1 - t) * (slopes[:-1] * (1 - t) - slopes[1:] * t)
+    xs, ys = x[:-1] + widths * t, y[:-1] + rises * t * t * (3 - 2 * t) + bend
+    return tuple(zip(np.append(xs.T, x[-1]).tolist(), np.append(ys.T, y[-1]).tolist(), strict=True))
 
 
 def get_shape_top(shape: Shape) -> float:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 import numpy as np
 import polars as pl
 from matplotlib.axes import Axes
@@ -12,7 +14,6 @@ from matplotlib.ticker import FuncFormatter, MultipleLocator
 
 from journeysim.answer import Run
 from journeysim.branch import IS_VISIT_STEP
-from journeysim.calibration import CUSTOMERS, GAVE_UP, WAIT_S, CaseVerdict, Verdict, by_row, over_days
 from journeysim.language import Language, _, translate_lazy, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
@@ -37,6 +38,9 @@ from journeysim.report.sheet import (
 )
 from journeysim.statistics import estimate_mean
 from journeysim.units import FloatArray, IntArray, format_time
+
+if TYPE_CHECKING:
+    from journeysim.calibration import CaseVerdict, Verdict
 
 _STEP_COLUMNS = ("option", "replication", "touchpoint", "joined_min", "started_min", "ended_min",
           "queue_length_seen", "outcome")  # fmt: skip
@@ -455,6 +459,8 @@ def plot_backtest(verdict: Verdict) -> Figure:
     The figure. Dots show the observed values with 95% confidence intervals across days. The solid line shows
     the simulation and the dashed line the stationary Erlang A formula.
     """
+    from journeysim.calibration import GAVE_UP, WAIT_S, by_row  # slow to import, because it loads SciPy
+
     test = verdict.test
     unit = _(verdict.wait_unit)
     title = _("people in the queue") if test.of_displays else _("mean wait, {}").format(unit)
@@ -518,6 +524,8 @@ def _draw_backtest_panel(
     ----------
     observed, simulated : daily totals, shape (3, days, rows).
     """
+    from journeysim.calibration import CUSTOMERS, GAVE_UP, by_row, over_days
+
     count = observed[CUSTOMERS].sum(axis=0)
     shown = np.flatnonzero(count > _MIN_CUSTOMER_SHARE * count.sum())
     observed_estimates = [over_days(observed[:, :, row], measure) for row in shown]

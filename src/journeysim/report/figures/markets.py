@@ -76,7 +76,7 @@ def told_by_month(
         labels = {"told_good": _("good"), "told_bad": _("bad")}
         parts = {label: people.filter(pl.col("metric") == metric) for metric, label in labels.items()}
         return _plot_monthly_panels(
-            people, parts, 2, 2.9, _(title), _("people told per month"), ax, lowest=0.0
+            people, parts, 2, 2.9, _(title), _("stories heard per month"), ax, lowest=0.0
         )
 
 

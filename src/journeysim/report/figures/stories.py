@@ -25,11 +25,12 @@ from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.scenario import Option
+from journeysim.tones import BETTER, WORSE
 from journeysim.units import FloatArray
 
 _SIGNS = {"bad": -1, "good": 1}
 _UNEXPOSED_COLOUR = "#D5D8DC"
-_COLOURS = {-1: ("#B2101E", "#F2A950"), 1: ("#00508A", "#74BCE8")}
+_COLOURS = {-1: (WORSE.colour, WORSE.colour_on_dark), 1: (BETTER.colour, BETTER.colour_on_dark)}
 """Colours for (heard this month, heard earlier), keyed by the story's sign."""
 _MAX_MAPS, _COLUMNS = 6, 3
 _MAX_LINES = 300

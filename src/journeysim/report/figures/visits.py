@@ -44,6 +44,7 @@ from journeysim.report.sheet import (
     wrap_label,
 )
 from journeysim.text_tables import measure_display_width
+from journeysim.tones import BAD_COLOUR
 
 _WAIT_BINS = 10
 """Number of quantile bins for the visits that had to wait."""
@@ -212,7 +213,7 @@ _OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "served": ("served", {"facecolor": "#C9D3DA"}),
     "failed": ("service failed", {"facecolor": COLOURS[5], "hatch": "///"}),
     "balked": ("did not join the queue", {"facecolor": COLOURS[4], "hatch": "..."}),
-    "reneged": ("abandoned the queue", {"facecolor": COLOURS[1], "hatch": "\\\\\\"}),
+    "reneged": ("abandoned the queue", {"facecolor": BAD_COLOUR, "hatch": "\\\\\\"}),
     "rejected": ("turned away", {"facecolor": COLOURS[3], "hatch": "xxx"}),
     "closed": ("sent home at closing", {"facecolor": "#555555"}),
     "in_progress": ("still inside", {"facecolor": "#FFFFFF", "hatch": "---"}),

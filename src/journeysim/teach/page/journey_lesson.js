@@ -52,6 +52,7 @@ const JOURNEY_SCREENS = {
     ...JOURNEY_SCREEN_BASE,
     headline: () => translate("The same customer, with and without the change."),
     begin: () => beginJourneyScreen(lesson.animation.length, lesson.animation.featured[0]),
+    titles: null,
     isMoving: null,
     advance: null,
     next: null,

@@ -26,6 +26,24 @@ const getVotingHint = () =>
     ? translate("tap a guess for each hand · then tap the picture")
     : formatMessage("count hands with 1–{n}, then Space", { n: getScreen().guesses().length });
 
+// The playback of a screen that unfolds once, as `state.seen` runs from 0 to 1.
+const UNFOLDING = {
+  begin: (isNew) => isNew && (state.seen = reducedMotionQuery.matches ? 1 : 0),
+  isMoving: () => state.seen < 1,
+  advance: (seconds) => {
+    if (state.seen >= 1) state.seen = 0;
+    state.seen = Math.min(1, state.seen + seconds / PERSON_SECONDS);
+    if (state.seen === 1) setPlaying(false);
+  },
+  // The first press skips to the end of the animation.
+  next: () => {
+    if (state.seen === 1) return false;
+    state.seen = 1;
+    setPlaying(false);
+    return true;
+  },
+};
+
 const SCREENS = {
   ask: {
     headline: () => lesson.ask,
@@ -58,6 +76,7 @@ const SCREENS = {
     guesses: () => buildDayGuesses(lesson.right),
   },
   person: {
+    ...UNFOLDING,
     headline: () =>
       formatVisitCaption(
         "{time}: the same customer, *{name}*, visits both.",
@@ -65,26 +84,27 @@ const SCREENS = {
         days[0].visits[lesson.followed.visits[0]],
       ),
     footnote: describeBehaviour,
-    begin: (isNew) => isNew && (state.seen = reducedMotionQuery.matches ? 1 : 0),
-    isMoving: () => state.seen < 1,
-    advance: (seconds) => {
-      if (state.seen >= 1) state.seen = 0;
-      state.seen = Math.min(1, state.seen + seconds / PERSON_SECONDS);
-      if (state.seen === 1) setPlaying(false);
-    },
-    // The first press skips to the end of the animation.
-    next: () => {
-      if (state.seen === 1) return false;
-      state.seen = 1;
-      setPlaying(false);
-      return true;
-    },
+    titles: () =>
+      lesson.sides.map(({ name }, side) => {
+        const { came, left } = days[side].visits[lesson.followed.visits[side]];
+        return joinNotes(name, formatMessage("{n} min in all", { n: Math.round(left - came) }));
+      }),
     draw: () => drawFollowedCustomer(panels, lesson.followed, days, getLessonPile(), state.seen),
   },
   typical: {
     headline: () => lesson.typical,
     footnote: () => joinNotes(describeTypicalDays(), describeBehaviour()),
     draw: () => drawDays(panels, lesson.each_day, lesson.usual_day, getLessonPile()),
+  },
+  stories: {
+    ...UNFOLDING,
+    pile: () => "told_bad",
+    headline: () => lesson.year.stories.text,
+    footnote: () =>
+      formatMessage("one figure = {n} stories told or heard", {
+        n: formatNumber(getStoriesPerFigure(lesson.year.stories)),
+      }),
+    draw: () => drawStories(panels, lesson.year.stories, state.seen),
   },
   year: {
     titles: () => {
@@ -220,6 +240,7 @@ function listSteps(lessonData) {
     reveal: true,
     person: lessonData.followed,
     typical: lessonData.typical,
+    stories: lessonData.year?.stories,
     year: lessonData.year,
     street: isLast && listSummaryRows().length,
     later: isLast,

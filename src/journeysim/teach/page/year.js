@@ -61,7 +61,7 @@ function drawLessonCause(ctx, lessonData, side, box) {
     return drawVignette(ctx, box, side ? "tells friends" : "leaves in silence");
   if (lessonData.page === "day") return causeCache.get(lessonData.key)?.draw(ctx, box, side);
   if (lessonData.page === "journey") {
-    const text = `${lessonData.animation.bands[side].averages.bad.text} ${translate("leave with a bad story")}`;
+    const text = `${lessonData.animation.bands[side].averages.bad.text} ${translate("end dissatisfied")}`;
     const style = { align: "center", room: box.w };
     return drawText(ctx, text, box.x + box.w / 2, box.y + box.h / 2, 1.3 * getMinFontSize(), style);
   }

@@ -32,10 +32,11 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
+from journeysim.tones import BAD_COLOUR, GOOD_COLOUR
 from journeysim.units import FloatArray
 
-STEP_COLOUR, WAITING_COLOUR, OPEN_COLOUR, FINISHED_COLOUR = "#1D5C94", "#86B0D8", "#BCD5EC", "#DDE6EE"
-EXIT_COLOURS = {"gave_up": "#C2413A", "lost": "#66727F"}
+STEP_COLOUR, WAITING_COLOUR, OPEN_COLOUR, FINISHED_COLOUR = GOOD_COLOUR, "#86B0D8", "#BCD5EC", "#DDE6EE"
+EXIT_COLOURS = {"gave_up": BAD_COLOUR, "lost": "#66727F"}
 _EXIT_INKS = {"gave_up": TextRole.WORSE, "lost": TextRole.PLAIN}
 _ARROW_LENGTHS = 0.22, 0.12
 """How far an arrow reaches below a single band, and below each of two."""

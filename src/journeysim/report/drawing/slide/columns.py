@@ -35,7 +35,7 @@ from journeysim.report.drawing.slide.labels import (
     share_room,
 )
 
-WAIT_COLOUR, _WORST_COLOUR, _FOCUS_COLOUR, _STAGE_COLOUR = "#F5F3EC", "#FCECE7", "#E6F5F1", "#33475B"
+WAIT_COLOUR, _WORST_COLOUR, _FOCUS_COLOUR, _STAGE_COLOUR = "#F5F3EC", "#FCECE7", "#ECEFF3", "#33475B"
 CAPTION_HEIGHT = 0.19
 _MIN_WIDTHS = {"step": 0.42, "end": 0.5, "back": 0.6, "queue": 0.44, "delay": 0.4}
 _SMALL_BOLD = Font(MIN_FONT_SIZE, bold=True)

@@ -1,0 +1,82 @@
+"""The staff in the animation of one day: who is on duty, and whom each of them serves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date, datetime, time
+from typing import Any
+
+import polars as pl
+
+from journeysim.animation.sample import Sample
+from journeysim.branch import plan_day
+from journeysim.journey import Journey
+from journeysim.report.drawing.formats import format_heading
+from journeysim.report.drawing.sample import find_largest_branch
+from journeysim.report.drawing.slide import SlideContent
+from journeysim.report.drawing.tally import Tally
+from journeysim.scenario import Option, Scenario
+
+
+def iter_staff(
+    scenario: Scenario,
+    content: SlideContent,
+    tally: Tally,
+    sample: Sample,
+    customers: pl.DataFrame,
+    origin: datetime,
+) -> Iterator[dict[str, Any]]:
+    """Yield the groups that serve the picture's steps, with times in seconds since ``origin``.
+
+    ``roster`` holds the start, end and headcount of each period. ``services`` holds the start, end, column
+    and customer's number of each service, where the last two are None if the picture does not show them.
+    """
+    journey = _get_journey_on(scenario, tally.sample.option, sample.first_day)
+    if sample.is_long or (plan := plan_day(journey, sample.first_day)) is None:
+        return
+    steps = {each.place: number for number, each in enumerate(content.columns) if each.kind == "step"}
+    services = _list_services(tally.sample.ledger, sample, origin).join(customers, "case_id", "left")
+    services = services.with_columns(
+        column=pl.col("place").replace_strict(steps, default=None, return_dtype=pl.Int64)
+    ).sort("start", "end", "case_id")
+    midnight = (datetime.combine(sample.first_day, time()) - origin).total_seconds()
+    for (name, group), roster in zip(journey.staff.items(), plan.rosters, strict=True):
+        # A group stands at the step of its first queue when it is free.
+        homes = [
+            steps[place]
+            for queue in group.serves
+            for place, point in journey.touchpoints.items()
+            if place in steps and queue in journey.lines_of(point)
+        ]
+        if homes:
+            periods = roster.list_periods(plan.closes)
+            yield {
+                "name": format_heading(name),
+                "is_machine": group.kind == "machine",
+                "home": homes[0],
+                "roster": [(midnight + 60 * start, midnight + 60 * end, n) for start, end, n in periods],
+                "services": services.filter(staff_group=name)
+                .select("start", "end", "column", "number")
+                .rows(),
+            }
+
+
+def _get_journey_on(scenario: Scenario, option: Option, day: date) -> Journey:
+    if option.market is None:
+        return option.journey
+    return option.market.banks[0].branches[find_largest_branch(scenario)].on(day)
+
+
+def _list_services(ledger: pl.DataFrame, sample: Sample, origin: datetime) -> pl.DataFrame:
+    """Return the day's services for all needs. Each lasts until its server has wrapped up."""
+    started = pl.col("started")
+    released = started + pl.duration(microseconds=pl.col("staff_min") * 60e6)
+    end = pl.max_horizontal(released, pl.when(kind="contact").then("ended"))
+    is_today = (started.dt.date() <= sample.first_day) & (end >= origin)
+    return ledger.filter(is_today, replication=sample.replication).select(
+        "case_id",
+        "place",
+        "staff_group",
+        start=(started - origin).dt.total_seconds(),
+        end=(end - origin).dt.total_seconds(),
+    )

@@ -1,0 +1,244 @@
+"""An equal label shows an equal figure, and an option has one colour, on every surface of one run."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from tests.support.commands import journeysim as run_command
+from tests.support.pages.explore_page import CASES_MAP, serve
+from tests.support.pages.trainer_page import go_to
+
+import journeysim
+from journeysim.animation import build_animation
+from journeysim.explore.offline import build_offline_page
+from journeysim.metric_table import METRICS
+from journeysim.report import retention_curve, told_by_month
+from journeysim.report.drawing import build_slide
+from journeysim.teach import LessonPage, simulate_playback_day
+from journeysim.teach.generated_lessons import generate_lessons
+from journeysim.teach.playback import choose_followed_customer
+from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, WORSE
+from journeysim.units import to_ticks
+
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")]
+
+OPTION = "All hands"
+SCENARIO = """\
+scenario: Parcel shop
+journey:
+  journey: Parcel shop
+  hours: {mon: 09:00-13:00}
+  arrivals: 16 per hour
+  patience: 25 min
+  margin_per_year: 200
+  staff: {clerks: 1, packers: 1}
+  touchpoints:
+    desk: {served_by: clerks, service_time: 4 min, next: {wrapping: 8%, leave: 92%}}
+    wrapping: {served_by: packers, service_time: 5 min}
+market: {customers: 600, months: 12}
+replications: 3
+baseline: Today
+options:
+  All hands: {set: {staff.packers.serves: [wrapping, desk]}, cost_per_year: 700}
+  Today: {}
+"""
+LABELS = {
+    "bad stories heard": "told_bad",
+    "good stories heard": "told_good",
+    "bad stories told": "bad_stories",
+    "good stories told": "good_stories",
+    "satisfied visits": "good_visits_fraction",
+    "satisfied cases": "good_cases_fraction",
+    "satisfied customers": "satisfied_fraction",
+}
+
+
+def load(**changes):
+    return journeysim.load_scenario(yaml.safe_load(SCENARIO) | changes)
+
+
+def explore(scenario):
+    return journeysim.Explorer(scenario, replications=scenario.replications, jobs=1)
+
+
+@pytest.fixture(scope="module")
+def run():
+    return journeysim.run(load(), jobs=1, progress=None)
+
+
+@pytest.fixture(scope="module")
+def lesson(run):
+    return generate_lessons(run.scenario)[0]
+
+
+def compute_figures(result):
+    """Return the figure that belongs to each label, with shares in percent."""
+    means = {label: result[metric] * (100 if "satisfied" in label else 1) for label, metric in LABELS.items()}
+    return means | {f"dissatisfied {what}": 100 - means[f"satisfied {what}"] for what in ("visits", "cases")}
+
+
+def read_number(text):
+    return int(re.search(r"\d+", text.replace(",", ""))[0])
+
+
+# Each fixture of a surface gives its figures by label, for today and for the option.
+
+
+@pytest.fixture
+def slide(run):
+    bands = build_slide(run, compare=OPTION).bands
+    return {"dissatisfied cases": [read_number(band.totals["dissatisfied"].text) for band in bands]}
+
+
+@pytest.fixture
+def animation(run, opened, tmp_path):
+    page = opened(journeysim.animate(run).save(tmp_path / "page.html").as_uri(), reduced_motion="reduce")
+    shown = {}
+    for row in page.locator(".total:is(.good, .bad)").all():
+        label, average = (row.locator(part).inner_text() for part in (".label", ".average"))
+        shown.setdefault(f"{label} cases", []).append(read_number(average))
+    page.context.close()
+    return shown
+
+
+@pytest.fixture
+def chart(run):
+    figure = told_by_month(run)
+    label = figure.axes[0].get_ylabel().removesuffix(" per month")
+    panels = zip(("good", "bad"), figure.axes, strict=True)
+    return {f"{sign} {label}": [line.get_ydata().sum() for line in axes.lines] for sign, axes in panels}
+
+
+@pytest.fixture
+def lesson_page(lesson, opened, tmp_path):
+    document = LessonPage([lesson]).build_document()
+    (tmp_path / "page.html").write_text(document.render_html(), encoding="utf-8")
+    page = opened((tmp_path / "page.html").as_uri(), reduced_motion="reduce")
+    go_to(page, "stories")
+    now, before = page.inner_text("#message").split("bad stories are heard instead of")
+    assert page.said == []
+    page.context.close()
+    told = document.lessons[0]["year"]["stories"]["told"]
+    return {"bad stories heard": [read_number(before), read_number(now)], "bad stories told": told}
+
+
+@pytest.fixture
+def live_page(run, opened):
+    with explore(run.scenario) as explorer, serve(explorer) as server:
+        page = opened(
+            f"http://127.0.0.1:{server.server_port}/explore", is_ours=False, reduced_motion="reduce"
+        )
+        page.select_option("#option", OPTION)
+        page.wait_for_function("() => journeysim.isFinal()")
+        assert OPTION in page.inner_text("h1")
+        texts = page.locator(".figure").all_inner_texts()
+        page.context.close()
+    words = {"bad stories heard": "bad stories heard", "dissatisfied cases": "are dissatisfied"}
+    return {label: [read_number(text) for text in texts if own in text] for label, own in words.items()}
+
+
+@pytest.mark.parametrize("surface", ["slide", "animation", "chart", "lesson_page", "live_page"])
+def test_an_equal_label_shows_an_equal_figure(surface, run, request):
+    shown, expected = request.getfixturevalue(surface), [compute_figures(run[n]) for n in ("Today", OPTION)]
+    assert shown
+    for label, figures in shown.items():
+        assert figures == pytest.approx([each[label] for each in expected], abs=0.5), label
+
+
+def test_tables_give_each_label_to_one_metric():
+    for label, metric in LABELS.items():
+        headings = {name: " ".join(each.headings["en"].rstrip("%").split()) for name, each in METRICS.items()}
+        assert [name for name, heading in headings.items() if heading == label] == [metric]
+
+
+def test_the_baseline_keeps_its_colour_although_it_is_not_listed_first(run):
+    (legend,) = retention_curve(run).legends
+    colours = {
+        text.get_text(): line.get_color() for text, line in zip(legend.texts, legend.get_lines(), strict=True)
+    }
+    assert colours == {"Today": BASELINE_COLOUR, OPTION: OPTION_COLOUR}
+    picture = build_animation(run, build_slide(run, compare=OPTION))["picture"]
+    assert picture.index(BASELINE_COLOUR) < picture.index(OPTION_COLOUR)
+
+
+def test_a_comparison_shows_a_minor_queue_that_gets_longer(run):
+    assert build_slide(run, option=OPTION).locate_part(("queue", "wrapping")) == 2  # within its step
+    content = build_slide(run, compare=OPTION)
+    assert [column.kind for column in content.columns] == ["queue", "step", "queue", "step", "end"]
+    assert content.bands[1].cells[2].duration_min.judge() is WORSE
+
+
+def test_a_map_gives_its_slide_without_the_name_of_a_segment(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "shop.yaml").write_text(yaml.safe_dump(yaml.safe_load(SCENARIO)["journey"]), encoding="utf-8")
+    run_command("draw", "shop.yaml", "--slide")
+    assert "the worst point is the queue for “Desk”" in (tmp_path / "shop-slide.svg").read_text("utf-8")
+
+
+def test_a_generated_lesson_follows_a_customer_who_waits_visibly_less(lesson):
+    for seed in range(8):
+        days = [simulate_playback_day(o.journey, o.behaviour, o.days[0], seed) for o in lesson.day.options]
+        followed = choose_followed_customer("Ann", *days, "gave_up", lesson.playback_span)
+        before, now = (
+            day.simulated.steps.compute_waits()[day.simulated.steps.visit == visit].sum()
+            for day, visit in zip(days, followed.visits, strict=True)
+        )
+        assert before - now >= to_ticks(3)
+
+
+def test_explore_gives_the_figures_of_run_for_every_kind_of_option():
+    slow = {"set": {"staff.clerks.time_factor": 2}}
+    options = {
+        "Today": {},
+        "Flu": slow | {"period": {"from": "2027-03-01", "until": "2027-03-31"}, "cost_once": 500},
+        "Merger": {"new_customers": 100, "cost_per_year": 300},
+        "Quiet": {"set": {"behaviour.word_of_mouth.probability": 0}},
+    }
+    scenario = load(options=options, grid={"staff.clerks.count": [2]}, replications=2)
+    result = journeysim.run(scenario, jobs=1, progress=None)
+    with explore(scenario) as explorer:
+        assert explorer.describe()["options"] == [*result][1:]
+        for name in [*result][1:]:
+            shown, own = explorer.evaluate(option=name), result[name]
+            assert shown.what_if.market.told_bad == pytest.approx(own["told_bad"])
+            assert shown.effect.npv.mean == pytest.approx(
+                own["worth_3_years"] - result["Today"]["worth_3_years"]
+            )
+
+
+def test_a_saved_page_shows_an_option_with_other_steps_and_says_why_it_lacks_another(
+    opened, tmp_path, monkeypatch
+):
+    two = {"staff.clerks.count": 2}
+    step = {
+        "touchpoints.pay": {"served_by": "clerks", "service_time": "1 min"},
+        "touchpoints.wrapping.next": "pay",
+    }
+    options = {"Today": {"set": two}, "Till": {"set": two | step}, "As drawn": {}}
+    monkeypatch.setattr("journeysim.explore.offline.list_settings", lambda _sliders: [{}])
+    with explore(load(options=options, replications=2)) as explorer:
+        (tmp_path / "page.html").write_text(build_offline_page(explorer, "en"), encoding="utf-8")
+    page = opened((tmp_path / "page.html").as_uri(), is_ours=False, reduced_motion="reduce")
+    page.select_option("#option", "Till")
+    page.wait_for_function("() => journeysim.isFinal()")
+    today, till = page.locator(".steps li:has-text('Pay') b").all_inner_texts()
+    assert (today, till[-3:]) == ("–", "min")
+    page.select_option("#option", "As drawn")
+    page.wait_for_selector("h1:has-text('the baseline has changes or costs that it lacks')")
+    assert page.said == []
+    page.context.close()
+
+
+def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_lesson():
+    journey = yaml.safe_load(CASES_MAP) | {"hours": {"mon": "09:00-10:00"}}
+    options = {"Today": {}, OPTION: {"set": {"touchpoints.apply.next.interview.after": "3 days"}}}
+    scenario = load(journey=journey, options=options, replications=2)
+    content = build_slide(journeysim.run(scenario, jobs=1, progress=None), compare=OPTION)
+    wait = content.bands[1].cells[content.locate_part(("delay", "interview"))].duration_min
+    with explore(scenario) as explorer:
+        steps = explorer.evaluate(option=OPTION).what_if.branch.steps
+    assert [each.days * 24 * 60 for each in steps if each.kind == "delay"] == [pytest.approx(wait.value)]
+    assert content.headline in generate_lessons(scenario)[0].animation["headline"]
+    assert wait.text in content.headline
