@@ -19,7 +19,7 @@ from journeysim.animation.people import (
     number_customers,
     pack_people,
 )
-from journeysim.animation.sample import Average, Sample, choose_sample
+from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
 from journeysim.answer import Run, recommend_option
@@ -30,7 +30,7 @@ from journeysim.language import Language, _, get_language, join_sentences, lazy_
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
 from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
-from journeysim.report.drawing.sample import choose_drawn_run, describe_replay
+from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, get_drawn_branch
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
@@ -141,7 +141,7 @@ def check_names(scenario: Scenario, option: str | None, need: str | None) -> Non
 def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     """Return the data that ``player.js`` needs to animate a slide, in the current language."""
     tallies = content.figures.tallies
-    sample = choose_sample([build_record(content, each) for each in tallies], _list_averages(content))
+    sample = choose_sample(_build_records(run.scenario, content), _list_averages(content))
     if sample is None:
         problem = "no simulated period agrees with all the clear averages, so an animation would mislead"
         raise InputError.at(run.scenario.name, problem, hint="simulate more days, or use journeysim draw")
@@ -178,6 +178,17 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
             )
         ],
     }
+
+
+def _build_records(scenario: Scenario, content: SlideContent) -> list[Record]:
+    """Return the cases to choose from. A single day must be one on which a temporary change applies."""
+    records = [build_record(content, each) for each in content.figures.tallies]
+    branch = get_drawn_branch(scenario, content.figures.tallies[-1].sample.option)
+    if branch is None or branch.period is None or not content.figures.is_single_visit:
+        return records
+    is_during = pl.col("start").dt.date().is_between(branch.period.first, branch.period.last)
+    during = [each.keep(each.cases.filter(is_during)) for each in records]
+    return during if all(each.cases.height for each in during) else records
 
 
 def _list_averages(content: SlideContent) -> dict[str, Average]:

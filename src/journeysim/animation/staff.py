@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import date, datetime, time
+from datetime import datetime, time
 from typing import Any
 
 import polars as pl
 
 from journeysim.animation.sample import Sample
 from journeysim.branch import plan_day
-from journeysim.journey import Journey
 from journeysim.report.drawing.formats import format_heading
-from journeysim.report.drawing.sample import find_largest_branch
+from journeysim.report.drawing.sample import get_drawn_branch
 from journeysim.report.drawing.slide import SlideContent
 from journeysim.report.drawing.tally import Tally
-from journeysim.scenario import Option, Scenario
+from journeysim.scenario import Scenario
 
 
 def iter_staff(
@@ -31,7 +30,8 @@ def iter_staff(
     ``roster`` holds the start, end and headcount of each period. ``services`` holds the start, end, column
     and customer's number of each service, where the last two are None if the picture does not show them.
     """
-    journey = _get_journey_on(scenario, tally.sample.option, sample.first_day)
+    branch = get_drawn_branch(scenario, tally.sample.option)
+    journey = branch.on(sample.first_day) if branch else tally.sample.option.journey
     if sample.is_long or (plan := plan_day(journey, sample.first_day)) is None:
         return
     steps = {each.place: number for number, each in enumerate(content.columns) if each.kind == "step"}
@@ -41,30 +41,22 @@ def iter_staff(
     ).sort("start", "end", "case_id")
     midnight = (datetime.combine(sample.first_day, time()) - origin).total_seconds()
     for (name, group), roster in zip(journey.staff.items(), plan.rosters, strict=True):
-        # A group stands at the step of its first queue when it is free.
-        homes = [
-            steps[place]
-            for queue in group.serves
-            for place, point in journey.touchpoints.items()
-            if place in steps and queue in journey.lines_of(point)
-        ]
-        if homes:
+        own = services.filter(staff_group=name)
+        seconds = {
+            column: own.filter(place=place).select(pl.col("end") - pl.col("start")).sum().item()
+            for place, column in steps.items()
+            if place in journey.touchpoints
+            if name in journey.groups_serving(journey.lines_of(journey.touchpoints[place]))
+        }
+        if seconds:
             periods = roster.list_periods(plan.closes)
             yield {
                 "name": format_heading(name),
                 "is_machine": group.kind == "machine",
-                "home": homes[0],
+                "home": max(seconds, key=seconds.__getitem__),  # where the group stands when it is free
                 "roster": [(midnight + 60 * start, midnight + 60 * end, n) for start, end, n in periods],
-                "services": services.filter(staff_group=name)
-                .select("start", "end", "column", "number")
-                .rows(),
+                "services": own.select("start", "end", "column", "number").rows(),
             }
-
-
-def _get_journey_on(scenario: Scenario, option: Option, day: date) -> Journey:
-    if option.market is None:
-        return option.journey
-    return option.market.banks[0].branches[find_largest_branch(scenario)].on(day)
 
 
 def _list_services(ledger: pl.DataFrame, sample: Sample, origin: datetime) -> pl.DataFrame:

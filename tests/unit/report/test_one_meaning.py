@@ -198,6 +198,7 @@ def test_explore_gives_the_figures_of_run_for_every_kind_of_option():
     }
     scenario = load(options=options, grid={"staff.clerks.count": [2]}, replications=2)
     result = journeysim.run(scenario, jobs=1, progress=None)
+    assert "Shown: 2027-03-" in journeysim.animate(result, "Flu").html
     with explore(scenario) as explorer:
         assert explorer.describe()["options"] == [*result][1:]
         for name in [*result][1:]:

@@ -139,3 +139,16 @@ def test_greeting_is_the_only_flaw_in_the_followed_visit() -> None:
     assert found is not None
     ignored, at_machine, _, is_odd = compute_ranking_criteria(lesson, days, found.visits)
     assert (ignored, at_machine, is_odd) == (False, False, False)
+
+
+def test_a_visit_is_followed_even_if_only_its_length_changes() -> None:
+    lesson = small_lesson(("staff.tellers.count: 2", "staff.tellers.count: 3"))
+    today = lesson.today
+    maps = [
+        today.journey.patched({"staff.tellers.count": 30, "staff.tellers.time_factor": n}) for n in (1, 2)
+    ]
+    days = [simulate_playback_day(each, today.behaviour, today.days[0], 1) for each in maps]
+    found = followed(lesson, days)
+    assert found is not None
+    before, after = (day.departure_ticks[visit] for day, visit in zip(days, found.visits, strict=True))
+    assert after - before > to_ticks(3)

@@ -39,7 +39,7 @@ class Staff {
       .filter(({ home, services }) => home === column || services.some(([, , at]) => at === column))
       .flatMap((group) => group.servers);
     const height = lane.height - STAFF_LABEL_HEIGHT;
-    let size = largest;
+    let size = Math.min(largest, Math.max(FACE_SIZES.walking, (0.99 * height) / servers.length));
     while (Math.floor(width / (2 * size)) * Math.floor(height / size) < servers.length) size *= 0.96;
     const across = Math.ceil(servers.length / Math.floor(height / size));
     const rows = Math.ceil(servers.length / across);

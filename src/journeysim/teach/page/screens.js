@@ -84,11 +84,13 @@ const SCREENS = {
         days[0].visits[lesson.followed.visits[0]],
       ),
     footnote: describeBehaviour,
-    titles: () =>
-      lesson.sides.map(({ name }, side) => {
-        const { came, left } = days[side].visits[lesson.followed.visits[side]];
-        return joinNotes(name, formatMessage("{n} min in all", { n: Math.round(left - came) }));
-      }),
+    // Two visits that end alike can still differ in length.
+    titles: () => {
+      const visits = days.map((day, side) => day.visits[lesson.followed.visits[side]]);
+      const describe = ({ came, left }) =>
+        visits[0].pile === visits[1].pile && formatMessage("{n} min in all", { n: Math.round(left - came) });
+      return lesson.sides.map(({ name }, side) => joinNotes(name, describe(visits[side])));
+    },
     draw: () => drawFollowedCustomer(panels, lesson.followed, days, getLessonPile(), state.seen),
   },
   typical: {
