@@ -299,8 +299,8 @@ def presets() -> Rows:
         ("12-month retention", "retained_fraction", 1, 4),
         ("satisfied", "satisfied_fraction", 1, 3),
         ("customers lost in 12 months", "lost", 1, 0),
-        ("people told about good visits, thousands", "told_good", 1000, 1),
-        ("people told about bad visits, thousands", "told_bad", 1000, 1),
+        ("good stories heard, thousands", "told_good", 1000, 1),
+        ("bad stories heard, thousands", "told_bad", 1000, 1),
     )
     columns: dict[str, dict[str, str]] = {}
     for preset in ("rules-of-thumb", "evidence"):

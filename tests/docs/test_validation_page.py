@@ -109,8 +109,8 @@ def test_simulation_reproduces_the_service_training_figures() -> None:
 def test_claims_hold_for_both_presets() -> None:
     found = {label: [number(cell) for cell in cells] for label, *cells in rows("presets")}
     good, bad = (
-        found["people told about good visits, thousands"],
-        found["people told about bad visits, thousands"],
+        found["good stories heard, thousands"],
+        found["bad stories heard, thousands"],
     )
     assert all(g > 2 * b for g, b in zip(good, bad, strict=True))
     stay = "12-month retention"

@@ -166,8 +166,8 @@ def test_switching_the_model_shows_the_warm_up_and_preliminary_figures(open_page
         page = open_page(server.address)
         stream, may_continue = explorer.stream, threading.Event()
 
-        def pause_after_each_snapshot(values):
-            for snapshot in stream(values):
+        def pause_after_each_snapshot(values, option):
+            for snapshot in stream(values, option=option):
                 yield snapshot
                 may_continue.wait(60)
 
@@ -274,7 +274,7 @@ def test_enlarged_town_follows_one_story_at_a_time(open_page, server):
     page.get_by_role("button", name="Next story").click()
     assert town.evaluate_all(PICTURES) != first
     page.get_by_role("button", name="Show good stories").click()
-    assert "good stories in a year" in page.locator(".enlarged").inner_text()
+    assert "good stories heard in a year" in page.locator(".enlarged").inner_text()
     page.keyboard.press("Escape")
     assert page.locator("h2:visible").count() == 4
 
@@ -388,8 +388,8 @@ def test_colours_differ_for_colour_blind_viewers(open_page, server):
         return pixels
 
     normal, session = take_screenshot(), page.context.new_cdp_session(page)
-    # Bad and good stories or moods, unhappy and neutral faces, extra and usual leavers, and the sliders.
-    pairs = [("unhappy", "waiting"), ("unhappy", "street"), ("worse", "off"), ("followed", "street")]
+    # Bad and good stories or moods, unhappy and neutral faces, extra and usual leavers, and the two rows.
+    pairs = [("bad", "good"), ("unhappy", "street"), ("worse", "off"), ("option", "baseline")]
     for deficiency in ("protanopia", "deuteranopia", "tritanopia"):
         session.send("Emulation.setEmulatedVisionDeficiency", {"type": deficiency})
         seen = take_screenshot()

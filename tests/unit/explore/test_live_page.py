@@ -83,7 +83,7 @@ def test_new_request_cancels_the_previous_one(explorer):
 
 
 def test_failed_simulation_is_explained_in_both_languages(explorer, monkeypatch):
-    def fail(_values):
+    def fail(_values, **_option):
         raise InputError.at("map.yaml", "this key requires a market")
         yield
 
@@ -95,7 +95,7 @@ def test_failed_simulation_is_explained_in_both_languages(explorer, monkeypatch)
 
 
 def test_unexpected_failure_is_reported_on_the_page_and_in_the_terminal(explorer, monkeypatch, capsys):
-    def fail(_values):
+    def fail(_values, **_option):
         raise ZeroDivisionError
         yield
 

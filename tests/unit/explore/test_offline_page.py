@@ -87,10 +87,10 @@ def test_town_shrinks_until_the_page_is_small_enough(explorer, monkeypatch):
 def test_impossible_setting_is_stored_with_its_message(explorer, monkeypatch):
     evaluate = explorer.evaluate
 
-    def refuse_one(values):
+    def refuse_one(values, option):
         if values == {"extra_wait": 20}:
             raise InputError.at("map.yaml", "this key requires a market")
-        return evaluate(values)
+        return evaluate(values, option=option)
 
     monkeypatch.setattr(explorer, "evaluate", refuse_one)
     stored = unpack(build_offline_page(explorer, "en"))

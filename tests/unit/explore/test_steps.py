@@ -39,7 +39,8 @@ def test_steps_and_cases_agree_with_run_and_with_the_patience(explorer):
         assert figures.branch.cases.days == pytest.approx(option.metrics["days_to_success_mean"].mean)
         assert figures.branch.cases.backlog == pytest.approx(option.metrics["backlog_mean"].mean)
         assert delay.withdrawn_fraction == pytest.approx(1 - math.exp(-delay.days / 60), abs=0.04)
-    assert [row.branch.steps[1].days for row in (result.today, result.what_if)] == pytest.approx([14, 26.6])
+        (waited,) = option.by("need_delay").values()
+        assert delay.days * 24 * 60 == pytest.approx(waited["full_duration_mean_min"].mean)
 
 
 @pytest.mark.slow
