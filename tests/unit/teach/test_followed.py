@@ -79,8 +79,18 @@ def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
         )
         if watched and tuple(ended) == get_piles(found, days):
             scores = [day.scores.score[place] for day, place in zip(days, both, strict=True)]
+            waits = {
+                pile: day.simulated.steps.compute_waits()[day.simulated.steps.visit == place].sum()
+                for pile, day, place in zip(ended, days, both, strict=True)
+            }
+            looks_alike = "gave_up" in waits and waits["gave_up"] - waits["fine"] < to_ticks(3)
             candidates.append(
-                (*compute_ranking_criteria(lesson, days, both), -abs(scores[0] - scores[1]), both)
+                (
+                    looks_alike,
+                    *compute_ranking_criteria(lesson, days, both),
+                    -abs(scores[0] - scores[1]),
+                    both,
+                )
             )
     assert sorted(get_piles(found, days)) == sorted(["fine", lesson.file.show.pile])
     assert found.visits == min(candidates)[-1]
@@ -129,3 +139,16 @@ def test_greeting_is_the_only_flaw_in_the_followed_visit() -> None:
     assert found is not None
     ignored, at_machine, _, is_odd = compute_ranking_criteria(lesson, days, found.visits)
     assert (ignored, at_machine, is_odd) == (False, False, False)
+
+
+def test_a_visit_is_followed_even_if_only_its_length_changes() -> None:
+    lesson = small_lesson(("staff.tellers.count: 2", "staff.tellers.count: 3"))
+    today = lesson.today
+    maps = [
+        today.journey.patched({"staff.tellers.count": 30, "staff.tellers.time_factor": n}) for n in (1, 2)
+    ]
+    days = [simulate_playback_day(each, today.behaviour, today.days[0], 1) for each in maps]
+    found = followed(lesson, days)
+    assert found is not None
+    before, after = (day.departure_ticks[visit] for day, visit in zip(days, found.visits, strict=True))
+    assert after - before > to_ticks(3)
