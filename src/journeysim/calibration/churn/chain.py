@@ -177,8 +177,8 @@ def _fit_ratio(
         new.warnings.append(lazy_format(sentence, MIN_LEAVERS))
     if ratio.high < 1:
         sentence = gettext_noop(
-            "Customers who waited longer left less often. Simulations clip the ratio at 1, which means "
-            "no effect."
+            "Customers who waited longer left less often. Simulations clip the ratio at about 1, which "
+            "means no effect."
         )
         new.warnings.append(lazy_format(sentence))
     return ratio

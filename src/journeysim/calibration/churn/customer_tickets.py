@@ -70,6 +70,7 @@ class CustomerTickets:
             day=pl.col("date").cast(pl.Int64),
             arrival_min=(pl.col("arrived") - day).dt.total_milliseconds() / 60_000,
             wait_min="wait_min",
+            is_served=pl.col("served").fill_null(value=True),
         )
         return Tickets(**{column.name: column.to_numpy() for column in columns})
 

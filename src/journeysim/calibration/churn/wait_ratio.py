@@ -15,17 +15,10 @@ import polars as pl
 
 from journeysim.calibration.churn.customer_tickets import CustomerTickets, normalise_ids
 from journeysim.calibration.estimation.likelihoods import Z_95
-from journeysim.market.customers.remembered_waits import (
-    TENURE_STRATA,
-    CustomerMonths,
-    number_groups,
-    remember_waits,
-)
+from journeysim.market.customers.remembered_waits import CustomerMonths, WaitMemory, number_groups
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.units import IntArray
 
-_VISIT_STRATA = np.array([2, 6])
-"""Boundaries of the bands of past visits within which customers are compared."""
 _MAX_TENURE_STRATA = 120
 """Number of tenures at which a table's customers are compared, which limits the memory that a fit needs."""
 _NEVER = 10**9
@@ -93,7 +86,6 @@ def follow_ticket_holders(
 ) -> CustomerMonths:
     """List each month in which a customer could have left after a visit, with the wait remembered by then.
 
-    Only earlier months' tickets predict a month, because customers who stay have more time to collect them.
     Customers are compared within a month, branch, segment and band of tenure and of past visits. Tickets
     without a customer (``row`` is null) count only towards congestion.
     """
@@ -101,17 +93,13 @@ def follow_ticket_holders(
     minutes, month = arrays.compute_congestion_waits(), _count_months(tickets.rows["date"], 0)
     joined, left = _count_months(customers["joined"], -_NEVER), _count_months(customers["left"], _NEVER)
     group = number_groups(_rank(customers["branch"]), _rank(customers["segment"]))
-    remembered, visits, parts = np.zeros(customers.height), np.zeros(customers.height), []
-    strata = 0
+    memory, parts, strata = WaitMemory.empty(customers.height), [], 0
     for now in range(month.min(), month.max() + 1):
-        at = np.flatnonzero((joined < now) & (left >= now) & (visits > 0))
-        bands = np.searchsorted(TENURE_STRATA, now - joined[at]), np.searchsorted(_VISIT_STRATA, visits[at])
-        stratum = strata + number_groups(group[at], *bands)
-        strata = stratum.max(initial=strata) + 1
-        parts.append((remembered[at], (left[at] == now).astype(np.float64), stratum))
-        new = np.flatnonzero((month == now) & (arrays.person >= 0))
-        remember_waits(remembered, arrays.person[new], arrays.day[new], minutes[new])
-        visits += np.bincount(arrays.person[new], minlength=visits.size)
+        who, stratum = memory.stratify((joined < now) & (left >= now), group, now - joined)
+        parts.append((memory.wait_min[who], (left[who] == now).astype(np.float64), strata + stratum))
+        strata += stratum.max(initial=0) + 1
+        new = month == now
+        memory.add_month(arrays.person[new], arrays.day[new], minutes[new])
     return CustomerMonths(*map(np.concatenate, zip(*parts, strict=True)))
 
 

@@ -18,12 +18,14 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.units import FloatArray, IntArray
+from journeysim.units import BoolArray, FloatArray, IntArray
 
 LATEST_VISIT_WEIGHT = 0.3
 """Weight of the latest visit in the remembered wait. It is part of the definition of the hazard ratio."""
-TENURE_STRATA = np.array([12, 24, 60])
+_TENURE_STRATA = np.array([12, 24, 60])
 """Boundaries, in months, of the bands of tenure within which customers are compared."""
+_VISIT_STRATA = np.array([2, 6])
+"""Boundaries of the bands of past visits within which customers are compared."""
 _TICKETS_AHEAD = 3
 _MAX_NEWTON_STEPS = 50
 _MAX_STEP_SDS = 0.3
@@ -39,6 +41,7 @@ class Tickets:
     day: IntArray
     arrival_min: FloatArray  # minutes after midnight
     wait_min: FloatArray
+    is_served: BoolArray
 
     def compute_congestion_waits(self) -> FloatArray:
         """Return the minutes of each wait that unusual congestion on arrival explains.
@@ -70,16 +73,47 @@ def number_groups(*columns: NDArray[Any]) -> IntArray:
     return group if len(columns) == 1 else number_groups(group)
 
 
-def remember_waits(remembered: FloatArray, person: IntArray, day: IntArray, minutes: FloatArray) -> None:
-    """Update each person's remembered wait in place. A customer's tickets on one day count as one visit."""
-    visit = number_groups(person, day)
-    minutes = np.bincount(visit, minutes).astype(np.float64)
-    visitor = np.empty(minutes.size, dtype=np.int64)
-    visitor[visit] = person
-    turn = np.arange(visitor.size) - np.searchsorted(visitor, visitor)
-    for number in range(turn.max(initial=-1) + 1):
-        who = visitor[turn == number]
-        remembered[who] += LATEST_VISIT_WEIGHT * (minutes[turn == number] - remembered[who])
+@dataclass(frozen=True)
+class WaitMemory:
+    """What each person remembers at the start of a month, as arrays of shape (people,).
+
+    Only earlier months' tickets predict a month, because customers who stay have more time to collect them.
+    """
+
+    wait_min: FloatArray
+    ticket_count: IntArray
+
+    @classmethod
+    def empty(cls, people: int) -> WaitMemory:
+        """Return the memory of people who have not visited yet."""
+        return cls(np.zeros(people), np.zeros(people, dtype=np.int64))
+
+    def add_month(self, person: IntArray, day: IntArray, minutes: FloatArray) -> None:
+        """Add the waits of a month that has ended. A customer's tickets on one day count as one visit."""
+        is_known = person >= 0
+        person, day, minutes = person[is_known], day[is_known], minutes[is_known]
+        np.add.at(self.ticket_count, person, 1)
+        visit = number_groups(person, day)
+        minutes = np.bincount(visit, minutes).astype(np.float64)
+        visitor = np.empty(minutes.size, dtype=np.int64)
+        visitor[visit] = person
+        turn = np.arange(visitor.size) - np.searchsorted(visitor, visitor)
+        for number in range(turn.max(initial=-1) + 1):
+            who = visitor[turn == number]
+            self.wait_min[who] += LATEST_VISIT_WEIGHT * (minutes[turn == number] - self.wait_min[who])
+
+    def forget(self, who: BoolArray) -> None:
+        """Clear the memory of some people."""
+        self.wait_min[who] = self.ticket_count[who] = 0
+
+    def stratify(
+        self, is_customer: BoolArray, group: IntArray, tenure_months: IntArray
+    ) -> tuple[IntArray, IntArray]:
+        """Return the customers who have visited, and their strata by group, tenure and past visits."""
+        who = np.flatnonzero(is_customer & (self.ticket_count > 0))
+        tenure_band = np.searchsorted(_TENURE_STRATA, tenure_months[who])
+        visit_band = np.searchsorted(_VISIT_STRATA, self.ticket_count[who])
+        return who, number_groups(group[who], tenure_band, visit_band)
 
 
 @dataclass(frozen=True)

@@ -8,17 +8,11 @@ This needs no further simulation.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, replace
 
 import numpy as np
 
-from journeysim.market.customers.remembered_waits import (
-    TENURE_STRATA,
-    CustomerMonths,
-    Tickets,
-    number_groups,
-    remember_waits,
-)
+from journeysim.market.customers.remembered_waits import CustomerMonths, Tickets, WaitMemory
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.banks import SimulatedBranch
 from journeysim.market.parameters.behaviour import ChurnRules
@@ -36,32 +30,35 @@ class WaitEffect:
     """The strength of waiting as a cause of churn, and the progress of its calibration."""
 
     target: float  # the hazard ratio per minute to reproduce
-    remembered: FloatArray  # shape (people,), the remembered waits of our customers, in minutes
+    memory: WaitMemory
+    abandoned: WaitMemory  # the same moving average, of 1 for an abandoned ticket and 0 for any other
     strength: float = 1.0
     ratio: float = 1.0  # the hazard ratio that this strength gives; the target unless that is out of reach
     # our customers in the latest fit, with their probabilities of leaving at this strength
     customers: CustomerMonths | None = None
     _slopes: list[FloatArray] = field(default_factory=list)  # by fit, the log ratio at each strength
 
-    @staticmethod
-    def start_month(month: int, branches: Sequence[SimulatedBranch]) -> None:
-        """Make our branches record the waits that the next fit needs, in a month of the warm-up from 0."""
-        for branch in branches if month % _MONTHS_PER_FIT == 0 else ():
-            branch.tickets = [] if month < MATCHING_MONTHS else None
+    @classmethod
+    def begin(cls, target: float, people: int) -> WaitEffect:
+        """Return the effect as it is before the warm-up."""
+        return cls(target, WaitMemory.empty(people), WaitMemory.empty(people))
+
+    def start_month(self, month: int, state: State, branches: Sequence[SimulatedBranch]) -> None:
+        """Remember last month's waits, and record this month's if a later fit needs them."""
+        for branch in branches:
+            if parts := branch.tickets:
+                columns = (np.concatenate([getattr(part, f.name) for part in parts]) for f in fields(Tickets))
+                tickets = Tickets(*columns)
+                self.memory.add_month(tickets.person, tickets.day, tickets.compute_congestion_waits())
+                self.abandoned.add_month(tickets.person, tickets.day, np.where(tickets.is_served, 0.0, 1.0))
+            branch.tickets = [] if month + 1 < MATCHING_MONTHS else None
+        for memory in (self.memory, self.abandoned):
+            memory.forget((state.bank != OURS) | (state.visits == 0))
 
     @staticmethod
     def is_due(month: int) -> bool:
         """Return whether the strength is fitted at the end of a month of the warm-up."""
         return month < MATCHING_MONTHS and (month + 1) % _MONTHS_PER_FIT == 0
-
-    def add_tickets(self, branches: Sequence[SimulatedBranch]) -> None:
-        """Add the waits that our branches have recorded to what their customers remember."""
-        for parts in filter(None, (branch.tickets for branch in branches)):
-            columns = (np.concatenate([getattr(part, f.name) for part in parts]) for f in fields(Tickets))
-            tickets = Tickets(*columns)
-            known = tickets.person >= 0
-            waits = tickets.compute_congestion_waits()
-            remember_waits(self.remembered, tickets.person[known], tickets.day[known], waits[known])
 
     def fit_strength(self, state: State, hazard: FloatArray, rules: ChurnRules) -> None:
         """Choose the strength that reproduces the target.
@@ -70,10 +67,8 @@ class WaitEffect:
         ----------
         hazard : shape (reasons, people), the calibrated monthly hazards at a strength of 1.
         """
-        ours = state.bank == OURS
-        self.remembered[~ours | (state.visits == 0)] = 0.0
-        hazard, satisfaction, wait = hazard[:, ours], state.satisfaction[ours], self.remembered[ours]
-        stratum = number_groups(state.segment[ours], np.searchsorted(TENURE_STRATA, state.tenure[ours]))
+        ours, stratum = self.memory.stratify(state.bank == OURS, state.segment, state.tenure)
+        hazard, satisfaction, wait = hazard[:, ours], state.satisfaction[ours], self.memory.wait_min[ours]
         involuntary, voluntary = hazard[:FIRST_VOLUNTARY].sum(axis=0), hazard[FIRST_VOLUNTARY:].sum()
         if state.propensity is not None:  # they are independent of the waits, and would only add noise
             hazard[FIRST_VOLUNTARY:] /= state.propensity[ours]
@@ -84,12 +79,20 @@ class WaitEffect:
             return CustomerMonths(wait, -np.expm1(-involuntary - switching), stratum)
 
         slopes = np.array([build_months(strength).fit_log_ratio()[0] for strength in _STRENGTHS])
-        # At a strength of 0, waits are no reason to leave. The small slope that remains is due to chance, and
-        # to customers who abandon the queue before the staff can annoy them, so it does not count.
-        self._slopes.append(slopes - slopes[0])
+        # At a strength of 0, waits are no reason to leave. Of the slope that remains, only the part that is
+        # due to abandoning would show in long records, and the rest is chance.
+        chance = slopes[0] - _compute_abandonment_slope(build_months(0), self.abandoned.wait_min[ours])
+        self._slopes.append(slopes - chance)
         mean = np.maximum.accumulate(np.mean(self._slopes, axis=0))
         rises = np.diff(mean, prepend=-np.inf) > 0
         if rises[1:].any():  # otherwise nobody waits, and the assumed strength stays
             self.strength = float(np.interp(np.log(self.target), mean[rises], _STRENGTHS[rises]))
-        self.ratio = float(np.clip(self.target, 1.0, np.exp(mean[-1])))
+        lowest, highest = np.exp([min(mean[0], 0.0), max(mean[-1], 0.0)])
+        self.ratio = float(np.clip(self.target, lowest, highest))
         self.customers = build_months(self.strength)
+
+
+def _compute_abandonment_slope(months: CustomerMonths, abandoned: FloatArray) -> float:
+    """Return the log ratio per minute that arises because those who abandon never meet the staff."""
+    per_abandonment, _error = replace(months, wait_min=abandoned).fit_log_ratio()
+    return replace(months, left=np.exp(per_abandonment * abandoned)).fit_log_ratio()[0]

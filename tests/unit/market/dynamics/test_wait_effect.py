@@ -9,7 +9,7 @@ from tests.support.records.churning_bank import MAP
 import journeysim
 from journeysim.branch import RandomStreams
 from journeysim.market import OURS, TenureCurve, apply_parameter_sample, default_behaviour
-from journeysim.market.customers.remembered_waits import CustomerMonths, Tickets, remember_waits
+from journeysim.market.customers.remembered_waits import CustomerMonths, Tickets, WaitMemory
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.running.tasks import build_market_task
 
@@ -49,28 +49,31 @@ def test_regression_compares_only_within_strata():
 
 
 def test_tickets_of_one_day_are_one_visit_and_later_visits_count_more():
-    remembered = np.zeros(2)
-    remember_waits(remembered, np.array([0, 0, 1, 0]), np.array([9, 3, 3, 3]), np.array([20.0, 4, 1, 6]))
-    assert remembered == pytest.approx([0.7 * 0.3 * 10 + 0.3 * 20, 0.3])
+    memory = WaitMemory.empty(2)
+    memory.add_month(np.array([0, 0, 1, 0]), np.array([9, 3, 3, 3]), np.array([20.0, 4, 1, 6]))
+    assert memory.wait_min == pytest.approx([0.7 * 0.3 * 10 + 0.3 * 20, 0.3])
 
 
 def test_waits_that_depend_only_on_the_line_and_hour_explain_nothing():
     day, line = np.repeat(np.arange(10), 2), np.tile([0, 1], 10)
-    tickets = Tickets(np.arange(20), line, day, np.full(20, 600.0), 5.0 + 10 * line)
+    tickets = Tickets(np.arange(20), line, day, np.full(20, 600.0), 5.0 + 10 * line, np.ones(20, bool))
     assert tickets.compute_congestion_waits() == pytest.approx(0)
 
 
 @pytest.mark.parametrize("ratio", [1.03, 1.1])
 def test_customers_hazards_have_the_given_ratio(ratio):
     none, effect = (warm_up({RATIO: each}).wait_effect for each in (1, ratio))
-    assert (none.strength, effect.ratio) == (0, ratio)
+    assert (none.ratio, effect.ratio) == (1, ratio)
     slope = effect.customers.fit_log_ratio()[0] - none.customers.fit_log_ratio()[0]
     assert np.exp(slope) == pytest.approx(ratio, abs=0.015)
 
 
-@pytest.mark.parametrize(("ratio", "low", "high"), [(0.9, 1, 1), (5, 1.1, 2)])
-def test_a_ratio_out_of_reach_is_clipped(ratio, low, high):
-    assert low <= warm_up({RATIO: ratio}).wait_effect.ratio <= high
+@pytest.mark.parametrize(("ratio", "strength", "low", "high"), [(0.9, 0, 0.96, 0.99), (5, 20, 1.1, 2)])
+def test_a_ratio_out_of_reach_is_clipped(ratio, strength, low, high):
+    """The lowest ratio is just below 1, because those who abandon never meet an indifferent employee."""
+    effect = warm_up({RATIO: ratio}).wait_effect
+    assert effect.strength == strength
+    assert low <= effect.ratio <= high
 
 
 @pytest.mark.slow
