@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date
 
 import numpy as np
 import polars as pl
@@ -24,6 +24,7 @@ from journeysim.calibration.churn.life_tables import LifeTable, pool_tables
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import COUNT_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
+from journeysim.calibration.churn.stray_rows import Exposure, find_longest_tenure
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import (
@@ -54,11 +55,6 @@ _MAX_PERIODS = 12
 _MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
 _FEW_ROWS = 0.05
 """The share of a table's rows that can be faulty without casting doubt on how it is read."""
-_MAX_MISSING_DEPARTURES = 10
-"""Departures expected before the first recorded one, above which the records must have begun later.
-
-If that many are expected, the chance of none is 1 in 22,000.
-"""
 
 
 @dataclass(frozen=True)
@@ -331,27 +327,12 @@ def _read_dates(
         )
         count[is_early] = 0
     ends = [_to_days(each, 1) for each in periods]
-    # Current customers can have the date of the export in place of a date of leaving.
-    is_seen = has_left | (np.unique(left[~has_left]).size == 1)
-    end = (
-        np.nanmax(np.concatenate([ends[0], ends[1][is_seen]]))
-        if np.isnan(ends[2]).all()
-        else np.nanmax(ends[2])
-    )
-    end = table.options.until.toordinal() + 1 if table.options.until else round(end)
+    end = _find_end(table, joined, ends, has_left, count)
     has_left = has_left & (left < end)
     exit_ = np.where(has_left, left, np.fmin(ends[1], end))
     arrived = np.where(arrived < exit_, arrived, joined)
-    begin = _find_first_day(table, arrived, exit_, np.where(has_left, _to_days(periods[1], 0), np.inf), count)
-    until = date.fromordinal(end) - timedelta(days=1)
-    if table.options.until is None and np.isnan(ends[2]).all():
-        table.add_note(
-            gettext_noop(
-                "{}: the records were taken to end on {}, their latest date. If they end later, add --until "
-                "DATE."
-            ),
-            until,
-        )
+    departures = np.where(has_left, _to_days(periods[1], 0), np.nan)
+    begin = _find_first_day(table, Exposure(arrived, exit_, count), departures)
     return _Spells(
         (np.maximum(begin, arrived) - joined) / DAYS_PER_MONTH,
         (exit_ - joined) / DAYS_PER_MONTH,
@@ -363,13 +344,38 @@ def _read_dates(
             for each, is_gone in zip(periods[1], has_left, strict=True)
         ],
         date.fromordinal(begin),
-        until,
+        date.fromordinal(end - 1),
     )
 
 
-def _find_first_day(
-    table: SheetTable, joined: FloatArray, exit_: FloatArray, left: FloatArray, count: FloatArray
+def _find_end(
+    table: SheetTable, joined: FloatArray, ends: Sequence[FloatArray], has_left: BoolArray, count: FloatArray
 ) -> int:
+    """Return the ordinal day after the records end, given the days after joining, leaving and the export."""
+    if table.options.until:
+        return table.options.until.toordinal() + 1
+    joining, leaving, export = ends
+    # Current customers can have the date of the export in place of a date of leaving.
+    is_seen = has_left | (np.unique(leaving[~has_left]).size == 1)
+    is_stated = not np.isnan(export).all()
+    events = np.array([export] if is_stated else [joining, np.where(is_seen, leaving, np.nan)])
+    exposure = Exposure(joined, np.fmin(leaving, np.nanmax(events)), count)
+    end = round(max(np.nanmin(events), *map(exposure.find_last_day, events)))
+    if strays := np.count_nonzero((events.round() > end).any(axis=0) & (count > 0)):
+        sentence = gettext_noop(
+            "{}: the records were taken to end on {}, because the few rows with later dates ({:,}) look like "
+            "notices or typing errors. If they end on another day, add --until DATE."
+        )
+        table.add_warning(sentence, date.fromordinal(end - 1), strays)
+    elif not is_stated:
+        sentence = gettext_noop(
+            "{}: the records were taken to end on {}, their latest date. If they end later, add --until DATE."
+        )
+        table.add_note(sentence, date.fromordinal(end - 1))
+    return int(end)
+
+
+def _find_first_day(table: SheetTable, exposure: Exposure, departures: FloatArray) -> int:
     """Return the ordinal day on which the records began.
 
     Banks often list all current customers but only the recent leavers. Counting the years in which nobody
@@ -377,19 +383,36 @@ def _find_first_day(
     """
     if table.options.since:
         return table.options.since.toordinal()
-    first = left.min()
-    before, after = (
-        count @ np.maximum(np.minimum(exit_, first) - joined, 0),
-        count @ np.maximum(exit_ - np.maximum(joined, first), 0),
-    )
-    if count[np.isfinite(left)].sum() * before <= _MAX_MISSING_DEPARTURES * after:
-        return int(joined.min())
-    sentence = gettext_noop(
-        "{}: nobody left before {}, although many had joined, so the records were taken to begin then. If "
-        "they begin on another day, add --since DATE."
-    )
-    table.add_note(sentence, date.fromordinal(int(first)))
+    if (first := exposure.find_late_start(departures)) is None:
+        return int(exposure.begin.min())
+    if strays := np.count_nonzero((departures < first) & (exposure.count > 0)):
+        sentence = gettext_noop(
+            "{}: the records were taken to begin on {}, because they have far too few earlier departures "
+            "({:,}). If they begin on another day, add --since DATE."
+        )
+        table.add_warning(sentence, date.fromordinal(int(first)), strays)
+    else:
+        sentence = gettext_noop(
+            "{}: nobody left before {}, although many had joined, so the records were taken to begin then. "
+            "If they begin on another day, add --since DATE."
+        )
+        table.add_note(sentence, date.fromordinal(int(first)))
     return int(first)
+
+
+def _censor_stray_tenures(table: SheetTable, customers: pl.DataFrame, step: float) -> pl.DataFrame:
+    """Stop following the few customers whose tenures far exceed all others, lest they shape the curve."""
+    longest = find_longest_tenure(customers["tenure_months"].to_numpy(), customers["count"].to_numpy())
+    longest = np.ceil(longest / step) * step
+    is_stray = customers["tenure_months"] > longest
+    if is_stray.any():
+        sentence = gettext_noop(
+            "{}: tenure beyond {:,.0f} months was not fitted, as few rows reach it ({:,})."
+        )
+        table.add_note(sentence, longest, is_stray.sum())
+    return customers.with_columns(
+        pl.col("tenure_months").clip(upper_bound=longest), pl.col("churned") & ~is_stray
+    )
 
 
 def _build_records(
@@ -432,6 +455,7 @@ def _build_records(
             "overestimated."
         )
         table.add_warning(sentence)
+    followed = _censor_stray_tenures(table, customers, spells.step)
     by_segment = [
         LifeTable.from_spells(
             table.source,
@@ -439,7 +463,7 @@ def _build_records(
             step=spells.step,
             segment=str(name or ""),
         )
-        for (name,), rows in customers.group_by("segment", maintain_order=True)
+        for (name,), rows in followed.group_by("segment", maintain_order=True)
     ]
     return table.build_records(
         lazy_format("a list of {:,.0f} customers", customers["count"].sum()),

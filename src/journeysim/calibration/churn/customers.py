@@ -74,6 +74,7 @@ class CustomerFit(Mapping[str, Any]):
         recorded and simulated satisfaction in ``bands`` of waits. None without a map and survey scores.
     tickets : the ticket log as it was read, or None.
     caveat : the warning that precedes the estimates if there are too few departures; otherwise empty.
+    headline : the note on the recorded churn, which precedes the estimates of a curve; otherwise empty.
     """
 
     found: tuple[FittedParameter, ...]
@@ -90,6 +91,7 @@ class CustomerFit(Mapping[str, Any]):
     survey: SurveyFit | None = None
     tickets: CustomerTickets | None = None
     caveat: str = ""
+    headline: str = ""
 
     @property
     def parameters(self) -> dict[str, float | str]:
@@ -154,8 +156,8 @@ class CustomerFit(Mapping[str, Any]):
         return len(self._to_behaviour())
 
     def __repr__(self) -> str:
-        lines = [*filter(None, (self.caveat, *(parameter.sentence for parameter in self.found)))]
-        lines += [note for note in self.notes if note not in self.warnings]
+        lines = [*filter(None, (self.caveat, self.headline, *(each.sentence for each in self.found)))]
+        lines += [note for note in self.notes if note not in (self.headline, *self.warnings)]
         lines += [
             lazy_format("warning: {problem}", problem=each) for each in self.warnings if each != self.caveat
         ]
@@ -261,7 +263,7 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
     by_period = [each for each in records if not each.has_ages and each.tables]
     tables = [table for each in by_age for table in each.tables if table.lost.size]
     found, notes, survival, recorded = dict[str, FittedParameter](), list[str](), None, None
-    warnings, caveat = [warning for each in records for warning in each.warnings], ""
+    warnings, caveat, headline = [warning for each in records for warning in each.warnings], "", ""
     if any(table.lost.any() for table in tables):
         fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.churn))
         found = {parameter.key: parameter for parameter in describe_fit(fit, list_sources(by_age))}
@@ -275,7 +277,7 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
         if by_period:
             found["churn.annual_rate"] = estimate_annual_churn(level, list_sources(by_period))
         else:
-            notes.insert(0, describe_recorded_churn(level, recorded))
+            notes.insert(0, headline := describe_recorded_churn(level, recorded))
         if caveat := warn_about_departures(level):
             warnings.insert(0, caveat)
         warnings += warn_about_level(recorded, recorded if by_period else fit.curve.annual_churn)
@@ -300,4 +302,5 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
         recorded,
         (*segments,),
         caveat=caveat,
+        headline=headline,
     )

@@ -158,26 +158,36 @@ def describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
             return lazy_format("too few departures for a confidence interval")
         return lazy_format("95% confidence interval {} to {}", *(format(bound, form) for bound in bounds))
 
-    curve, bounds = fit.curve, fit.compute_interval(lambda curve: curve.annual_churn, 1.0)
-    interval = describe_interval(bounds, ".1%")
-    sentence = gettext_noop(
-        "Annual churn across all customers is {:.1%}, assuming that the same number joined in each of the "
-        "last {} years ({})."
-    )
-    yield FittedParameter(
-        "churn.annual_rate",
-        round(min(curve.annual_churn, 0.9999), 4),
-        f"{source}; {interval}; assumption: the same number joined in each year",
-        lazy_format(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
-    )
-    if fit.has_newcomer:
+    curve, interval = fit.curve, describe_interval(fit.compute_churn_interval(), ".1%")
+    if fit.is_constant:
+        basis = "assumption: the same at every tenure"
+        text = lazy_format("Annual churn was fitted as a constant {:.1%} ({}).", curve.annual_churn, interval)
+    else:
+        basis = "an extrapolation; assumption: the same number joined in each year"
+        sentence = gettext_noop(
+            "Long-run annual churn is {:.1%} ({}). This is an extrapolation from tenures of up to {:.0f} "
+            "months, for a bank that has gained customers at a steady rate for {} years."
+        )
+        text = lazy_format(sentence, curve.annual_churn, interval, months, LIFETIME_MONTHS // MONTHS_PER_YEAR)
+    annual_rate = round(min(curve.annual_churn, 0.9999), 4)
+    yield FittedParameter("churn.annual_rate", annual_rate, f"{source}; {interval}; {basis}", text)
+
+    # Neutral values are saved too, so that they replace those of the preset or of an earlier fit.
+    unsupported = f"{source}; no clear evidence for another value"
+    if fit.has_newcomer and fit.is_constant:
+        text = lazy_format("There is no clear sign that churn falls with tenure.")
+        yield FittedParameter("churn.newcomer", 1.0, unsupported, text)
+    elif fit.has_newcomer:
         interval = describe_interval(fit.compute_interval(lambda curve: curve.newcomer, MAX_NEWCOMER))
         sentence = gettext_noop(
             "A new customer is {:.2f} times as likely to switch banks as the same customer is later on ({})."
         )
         text = lazy_format(sentence, curve.newcomer, interval)
         yield FittedParameter("churn.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
-    if fit.has_spread:
+    if fit.has_spread and not curve.variance:
+        text = lazy_format("There is no clear sign that churn falls among established customers.")
+        yield FittedParameter("churn.heterogeneity", 0.0, unsupported, "" if fit.is_constant else text)
+    elif fit.has_spread:
         bounds = fit.compute_interval(lambda curve: curve.variance, MAX_SPREAD**2)
         spread = math.sqrt(curve.variance)
         interval = describe_interval(bounds and (math.sqrt(bounds[0]), math.sqrt(bounds[1])))
@@ -261,7 +271,7 @@ def warn_about_level(recorded: float, fitted: float) -> Iterator[str]:
         yield lazy_format(sentence, recorded)
     if max(recorded, fitted) > _WIDE_RATIO * min(recorded, fitted):
         sentence = gettext_noop(
-            "The fitted churn of {:.1%} differs widely from the recorded {:.1%}. Churn depends on tenure, "
+            "The long-run churn of {:.1%} differs widely from the recorded {:.1%}. Churn depends on tenure, "
             "and the fit assumes a bank that is {} years old. To use today's level, add a table of "
             "customers and departures by month."
         )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
@@ -17,11 +18,13 @@ POOR_FIT_THRESHOLD = 0.02
 _Z_THRESHOLD = 3.0
 Z_95 = 1.96
 _DIFFERENCE_STEP = 1e-5
-_MIN_SPREAD_GAIN = 0.125
-"""The gain in log likelihood below which the spread is set to 0, which is half a standard error.
+_MIN_GAIN = 3.32
+"""The gain in log likelihood that each further parameter must bring, which chance gives once in 100 fits.
 
-A spread cannot be negative and acts over decades, so noise can only lower the churn of the whole base.
+The bar is high because a curve is extrapolated over decades, where a slope due to noise can halve the churn.
 """
+_ASSUMED_COHORT_SIZE, _ASSUMED_SIZE_WEIGHT = 1000, 2
+"""Assumption: the customers behind a cohort of shares, and how many residuals this guess is worth."""
 MAX_NEWCOMER = 100.0
 _PARAMETER_BOUNDS = np.array(
     [(-14.0, 6.0), (-np.log(MAX_NEWCOMER), np.log(MAX_NEWCOMER)), (0.0, MAX_SPREAD**2)]
@@ -39,6 +42,7 @@ class RetentionFit:
     tables: Sequence[LifeTable]
     shape: TenureCurve  # supplies the parameters that are not fitted
     parameters: FloatArray  # the first 1, 2 or 3 of the parameters in `_PARAMETER_BOUNDS`
+    fullest: FloatArray  # the fit of all the parameters that the tables identify, whether needed or not
 
     @property
     def curve(self) -> TenureCurve:
@@ -48,12 +52,17 @@ class RetentionFit:
     @property
     def has_newcomer(self) -> bool:
         """Whether there is enough data to estimate how much more often new customers leave the bank."""
-        return self.parameters.size > 1
+        return self.fullest.size > 1
 
     @property
     def has_spread(self) -> bool:
         """Whether the data cover enough periods to estimate how much churn risk varies among customers."""
-        return self.parameters.size > 2
+        return self.fullest.size > 2
+
+    @property
+    def is_constant(self) -> bool:
+        """Whether the fitted churn is the same at every tenure."""
+        return self.parameters.size == 1
 
     def find_limits(self) -> list[bool]:
         """Return whether each fitted parameter is at a limit of its range. A spread of 0 is no such limit."""
@@ -71,13 +80,31 @@ class RetentionFit:
         """
         if not all(table.has_counts for table in self.tables):
             return None
+        half = self._compute_margin(quantity)
+        return max(quantity(self.curve) - half, 0.0), min(quantity(self.curve) + half, limit)
+
+    def compute_churn_interval(self) -> tuple[float, float] | None:
+        """Return the 95% confidence interval of the long-run annual churn, or None without counts.
+
+        Where churn changes with tenure, the lower end allows for a spread that is too weak to be fitted.
+        """
+        if not all(table.has_counts for table in self.tables):
+            return None
+
+        def find_bound(fit: RetentionFit, sign: int) -> float:
+            margin = fit._compute_margin(lambda curve: np.log(curve.annual_churn))
+            return float(np.exp(min(np.log(fit.curve.annual_churn) + sign * margin, 0.0)))
+
+        fullest = self if self.is_constant else replace(self, parameters=self.fullest)
+        return min(find_bound(self, -1), find_bound(fullest, -1)), find_bound(self, 1)
+
+    def _compute_margin(self, quantity: Callable[[TenureCurve], float]) -> float:
         at_risk = np.concatenate([table.at_risk for table in self.tables])
         churn = _predict_churn(self.curve, self.tables)
         slopes = self._differentiate(lambda curve: _predict_churn(curve, self.tables))
         information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
         gradient = self._differentiate(quantity)
-        half = Z_95 * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
-        return max(quantity(self.curve) - half, 0.0), min(quantity(self.curve) + half, limit)
+        return Z_95 * math.sqrt(max(gradient @ np.linalg.pinv(information) @ gradient, 0.0))
 
     def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
         perturbed = self.parameters + _DIFFERENCE_STEP * np.eye(self.parameters.size)
@@ -107,9 +134,8 @@ class RetentionFit:
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
     """Fit a curve of how customer churn varies with time since joining the bank.
 
-    The churn level, newcomer factor and spread are fitted jointly, as far as the life tables identify them.
-    The newcomer factor needs periods both within and after the newcomer months. The spread needs a third
-    period.
+    Churn is constant unless the life tables clearly support a newcomer factor, or that and a spread. The
+    factor needs periods both within and after the newcomer months, and the spread needs a third period.
 
     Parameters
     ----------
@@ -135,15 +161,26 @@ def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionF
         bounds = [(low, high) for low, high in _PARAMETER_BOUNDS[: len(start)]]
         return minimize(deviance, start, method="L-BFGS-B", jac="3-point", bounds=bounds, tol=1e-13)
 
-    alike = maximise(*(level, 0.0)[:count])
-    if count < len(_PARAMETER_BOUNDS):
-        return RetentionFit(tables, shape, alike.x)
-    # Use two starting points, because the likelihood has a ridge where a higher level offsets a wider spread.
-    best = min(maximise(*alike.x, 0.0), maximise(level + 1, 0.0, 2.0), key=lambda result: result.fun)
-    is_noise = (
-        all(table.has_counts for table in tables) and (alike.fun - best.fun) * lost.sum() < _MIN_SPREAD_GAIN
-    )
-    return RetentionFit(tables, shape, np.append(alike.x, 0.0) if is_noise else best.x)
+    fits = [maximise(level)]
+    if count > 1:
+        fits.append(maximise(level, 0.0))
+    if count > 2:
+        # Use two starting points, because the likelihood has a ridge where a higher level offsets a spread.
+        fits.append(min(maximise(*fits[1].x, 0.0), maximise(level + 1, 0.0, 2.0), key=lambda fit: fit.fun))
+    fullest = RetentionFit(tables, shape, fits[-1].x, fits[-1].x)
+    penalty = _MIN_GAIN * _estimate_dispersion(fullest) / lost.sum()
+    return replace(fullest, parameters=min(fits, key=lambda fit: fit.fun + penalty * fit.x.size).x)
+
+
+def _estimate_dispersion(fit: RetentionFit) -> float:
+    """Return what one customer amounts to in the tables: 1 for counts, or judged by the noise in shares."""
+    if any(table.has_counts for table in fit.tables):
+        return 1.0
+    at_risk = np.concatenate([table.at_risk for table in fit.tables])
+    lost, churn = np.concatenate([table.lost for table in fit.tables]), _predict_churn(fit.curve, fit.tables)
+    pearson = ((lost - at_risk * churn) ** 2 / (at_risk * churn * (1 - churn))).sum()
+    assumed = _ASSUMED_SIZE_WEIGHT * at_risk.max() / _ASSUMED_COHORT_SIZE
+    return float((pearson + assumed) / (lost.size - fit.parameters.size + _ASSUMED_SIZE_WEIGHT))
 
 
 def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:

@@ -347,7 +347,7 @@ def test_rescaling_is_never_silent(tmp_path):
 
 
 def test_estimate_at_its_limit_and_a_wide_difference_are_warnings():
-    fit = fit_churn(pl.DataFrame({"year": range(6), "customers": [2000, 1500, 1460, 1435, 1415, 1400]}))
+    fit = fit_churn(pl.DataFrame({"year": range(6), "customers": [20000, 15000, 14600, 14350, 14150, 14000]}))
     assert fit.found[-1].sentence.endswith("to 3.00).")
     assert "The spread reached the limit" in fit.warnings[0]
     assert f"differs widely from the recorded {fit.recorded_churn:.1%}" in fit.warnings[1]

@@ -1,0 +1,83 @@
+"""The span that a list of customers really covers, which a few stray rows must not stretch.
+
+A notice for next year or a mistyped date would otherwise add months in which everybody seems to stay.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from journeysim.units import FloatArray
+
+_MAX_MISSING_EVENTS = 10
+"""Events expected beyond a day, above which the records cannot reach further if they have none.
+
+If that many are expected, the chance of none is 1 in 22,000.
+"""
+_EXPECTED_PER_STRAY = 3
+"""Further events that must be expected beyond a day for each one that is recorded there."""
+_FEW_EVENTS = 5
+_STRAY_SHARE, _NOTICE_SHARE = 0.01, 0.05
+"""The share of the rows that can be stray, which is higher at the end because customers give notice."""
+_NEARBY_SHARE, _MIN_NEARBY_EVENTS = 0.25, 30
+"""The events next to an edge that give the rate to expect there."""
+_STRAY_TENURE_FACTOR = 2
+
+
+@dataclass(frozen=True)
+class Exposure:
+    """The ordinal days between which each row's customers were with the bank; shape (rows,).
+
+    The methods take the day of each row's event, such as leaving, or NaN if it has none.
+    """
+
+    begin: FloatArray
+    end: FloatArray
+    count: FloatArray
+
+    def find_last_day(self, events: FloatArray) -> float:
+        """Return the day of the last event that is not stray, or minus infinity without events."""
+        edge = self._find_edge(events, _NOTICE_SHARE)
+        return float(np.nanmax(events[self.count > 0], initial=-np.inf)) if edge is None else edge
+
+    def find_late_start(self, events: FloatArray) -> float | None:
+        """Return the day before which events are clearly missing, if there is one."""
+        edge = Exposure(-self.end, -self.begin, self.count)._find_edge(-events, _STRAY_SHARE)
+        return None if edge is None else -edge
+
+    def _find_edge(self, events: FloatArray, stray_share: float) -> float | None:
+        """Return the day after which there are far fewer events per customer-day than before, if any."""
+        has_event = np.isfinite(events) & (self.count > 0)
+        days, place = np.unique(events[has_event], return_inverse=True)
+        if not days.size:
+            return None
+        so_far = np.cumsum(np.bincount(place, self.count[has_event]))
+        total, exposure = so_far[-1], self._count_customer_days(days)
+
+        # The lower of two rates allows both for falling churn and for a recent wave of closures.
+        nearby = np.minimum(max(_NEARBY_SHARE * total, _MIN_NEARBY_EVENTS), so_far)
+        nearby_exposure = exposure - np.interp(so_far - nearby, [0, *so_far], [0, *exposure])
+        days_per_event = np.maximum(nearby_exposure / nearby, exposure / so_far)
+        later_exposure = self._count_customer_days(self.end.max(keepdims=True)) - exposure
+        expected, later = later_exposure / np.maximum(days_per_event, 1e-9), total - so_far
+
+        are_few = later <= min(max(stray_share * total, _FEW_EVENTS), _NEARBY_SHARE * total)
+        missing = np.where(are_few, expected - _EXPECTED_PER_STRAY * later, 0)
+        return float(days[missing.argmax()]) if missing.max() > _MAX_MISSING_EVENTS else None
+
+    def _count_customer_days(self, days: FloatArray) -> FloatArray:
+        """Return the customer-days up to each of some days."""
+        edges = np.concatenate([self.begin, np.maximum(self.end, self.begin)])
+        changes, place = np.unique(edges, return_inverse=True)
+        customers = np.cumsum(np.bincount(place, np.concatenate([self.count, -self.count])))
+        return np.interp(days, changes, [0, *np.cumsum(customers[:-1] * np.diff(changes))])
+
+
+def find_longest_tenure(tenures: FloatArray, count: FloatArray) -> float:
+    """Return the longest tenure apart from a few that far exceed the rest, as placeholders do."""
+    order = np.argsort(tenures)
+    so_far = np.cumsum(count[order])
+    usual = tenures[order][np.searchsorted(so_far, (1 - _STRAY_SHARE) * so_far[-1])]
+    return float(tenures[tenures <= _STRAY_TENURE_FACTOR * usual].max())
