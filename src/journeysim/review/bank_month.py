@@ -363,7 +363,9 @@ def review_bank_month(
         tables = read_files(
             list_exports(folder),
             zone,
-            lambda files, _: split_by_branch(files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former),
+            lambda files, _: split_by_branch(
+                files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former, date_order
+            ),
         )
         # A column named by the user applies to the branches whose exports have it.
         missing = [

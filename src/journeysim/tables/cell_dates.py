@@ -186,15 +186,26 @@ def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[
         return _parse_nearby_dates([f"{month[0]}-{month[1]}-{text}" for text in texts])
     candidates = set()
     years = {int(year) for year in re.findall(r"(?<!\d)20\d\d(?!\d)", context)}
-    for year in years if len(years) == 1 else (saved.year, saved.year - 1):
-        for form in ("{1}年{0}", "{0}.{1}", "{0} {1}", "{1}{0}"):
-            days = _parse_nearby_dates([form.format(text, year) for text in texts])
-            if days and (len(years) == 1 or max(days) <= saved):
-                candidates.add(((max(days) - min(days)).days, tuple(days)))
-        if candidates:
-            break
-    shortest = [days for span, days in candidates if span == min(candidates)[0]]
-    return list(shortest[0]) if len(shortest) == 1 else []
+    for form in ("{1}年{0}", "{0}.{1}", "{0} {1}", "{1}{0}"):
+        if len(years) == 1:
+            days = _parse_nearby_dates([form.format(text, *years) for text in texts])
+        else:
+            days = _parse_recent_dates(texts, form, saved)
+        if days:
+            # The order that keeps the days together wins, and the later year only breaks a tie.
+            candidates.add(((max(days) - min(days), -max(days).year), tuple(days)))
+    best = [days for rank, days in candidates if rank == min(candidates)[0]]
+    return list(best[0]) if len(best) == 1 else []
+
+
+def _parse_recent_dates(texts: Sequence[str], form: str, saved: date) -> list[date]:
+    """Parse nearby dates without a year as the latest ones up to ``saved``; ``form`` adds the year."""
+    this_year, last_year = ([form.format(text, saved.year - ago) for text in texts] for ago in (0, 1))
+    latest = [
+        this if (parse_loose_date(this) or date.max) <= saved else last
+        for this, last in zip(this_year, last_year, strict=True)
+    ]
+    return _parse_nearby_dates(latest) or _parse_nearby_dates(last_year)
 
 
 def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:

@@ -10,7 +10,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.language import lazy_format
-from journeysim.tables.cell_dates import MONTHS_PER_YEAR, parse_title_dates
+from journeysim.tables.cell_dates import MONTHS_PER_YEAR, DateOrder, infer_date_order, parse_title_dates
 from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
 from journeysim.tables.spreadsheets import SheetTitle
 from journeysim.units import BoolArray, FloatArray, IntArray
@@ -37,7 +37,9 @@ _DATE_WITHOUT_YEAR = (
 )
 
 
-def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path) -> tuple[pl.DataFrame, str]:
+def complete_dates(
+    cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path, order: DateOrder | None = None
+) -> tuple[pl.DataFrame, str]:
     """Convert a table's partial or inconsistently written dates to full dates.
 
     Separate date columns are joined, formats are unified and missing years are added.
@@ -47,6 +49,7 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
     titles : the titles of the table's sheets, which can contain the date.
     file : the source file, whose name can also contain the date. Dates without a year are taken to be the
         latest ones before the file was saved.
+    order : the order of day and month in those dates, if it is known.
 
     Returns
     -------
@@ -58,6 +61,7 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
         [normalise_dotted_times(column) if _are_times_not_dates(column) else column for column in cells]
     )
     cells, note = _add_title_dates(cells, saved, titles, file.stem)
+    yearless = []
     for name in cells.columns:
         column = cells[name]
         if column.dtype != pl.String:
@@ -75,11 +79,13 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
                 "a mix of day-first and month-first dates, resolved from the neighbouring rows"
             )
         if examples.str.contains(_DATE_WITHOUT_YEAR).any():
-            cells = cells.with_columns(_add_year(column, saved))
-            note = lazy_format(
-                "dates without a year, assumed to be the most recent ones before the file was saved on {}",
-                saved,
-            )
+            yearless.append(column)
+    if yearless:
+        order = order or _infer_yearless_order(pl.concat(yearless), saved)
+        cells = cells.with_columns(_add_year(column, saved, order) for column in yearless)
+        note = lazy_format(
+            "dates without a year, assumed to be the most recent ones before the file was saved on {}", saved
+        )
     return cells, note
 
 
@@ -230,16 +236,28 @@ def _join_name_parts(cells: pl.DataFrame) -> pl.DataFrame:
     return cells
 
 
-def _add_year(column: pl.Series, saved: date) -> pl.Series:
+def _infer_yearless_order(texts: pl.Series, saved: date) -> DateOrder:
+    """Infer the order of day and month in dates such as 03/02, from their values or else their notation."""
+    parts = texts.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest().drop_nulls()
+    pairs = parts.select(pl.col("first", "second").cast(pl.Int64)).unique().rows()
+    dates = [(*pair, saved.year) for pair in pairs if min(pair) <= MONTHS_PER_YEAR and max(pair) <= 31]
+    if order := infer_date_order(dates, "dmy" if parts["mark"][0] == "." else None):
+        return order
+    if parts["clock"].str.contains(r"(?i)[ap]\.? ?m").any():
+        return "mdy"
+    # The dates stay ambiguous as they are written. Whatever settles them, a recent year is the likelier one.
+    return "mdy" if max(pairs) <= (saved.month, saved.day) else "dmy"
+
+
+def _add_year(column: pl.Series, saved: date, order: DateOrder) -> pl.Series:
     """Add the missing year to dates such as 03/02.
 
     The latest year that is not after ``saved`` is chosen.
     """
     parts = column.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest()
     first, second = (pl.col(key).cast(pl.Int64) for key in ("first", "second"))
-    # Either number could be the month.
-    earliest = pl.min_horizontal(100 * first + second, 100 * second + first)
-    is_later = earliest > 100 * saved.month + saved.day
+    day, month = (first, second) if order == "dmy" else (second, first)
+    is_later = 100 * month + day > 100 * saved.month + saved.day
     year = pl.when(is_later).then(pl.lit(str(saved.year - 1))).otherwise(pl.lit(str(saved.year)))
     combined = pl.format("{}{}{}{}{} {}", "first", "mark", "second", "mark", year, "clock")
     return parts.select(pl.coalesce(combined, column).alias(column.name)).to_series()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from datetime import date, datetime, timedelta
 from pathlib import Path
 
@@ -9,7 +10,9 @@ import polars as pl
 import pytest
 from tests.support.records.visits import read, truth, visits, write
 
+from journeysim import read_log
 from journeysim.tables import parse_loose_date, parse_weekday
+from journeysim.tables.cell_dates import parse_title_dates
 from journeysim.tables.date_pieces import convert_to_24_hour, unify_date_order
 
 DAYS = [datetime(2027, 2, 1, 9) + timedelta(days=day, minutes=7 * at) for day in range(26) for at in range(3)]  # noqa: DTZ001
@@ -90,3 +93,37 @@ def test_month_names_and_abbreviations_are_parsed() -> None:
     assert {parse_loose_date(word) for word in words} == {date(2026, 11, 4)}
     heads = ["Kasse 1", "Desk 12", "Per", "on", "To"]  # headers that are not dates
     assert not any(parse_loose_date(f"{word} 2026") or parse_weekday(word) for word in heads)
+
+
+@pytest.mark.parametrize(
+    ("form", "first", "days", "order"),
+    [
+        ("%d/%m %H:%M", "2024-09-01", 45, None),
+        ("%m-%d %H:%M", "2024-12-01", 45, None),
+        ("%m/%d %H:%M", "2024-11-01", 8, None),
+        ("%d.%m. %H:%M", "2024-11-02", 2, None),
+        ("%m/%d %I:%M %p", "2024-11-02", 2, None),
+        ("%d/%m %H:%M", "2024-11-02", 2, "dmy"),
+        ("%m/%d %H:%M", "2024-11-02", 2, "mdy"),
+    ],
+)
+def test_dates_without_a_year_get_their_order_and_then_their_year(tmp_path, form, first, days, order):
+    begin, path = datetime.fromisoformat(first), tmp_path / "log.csv"
+    times = [begin + timedelta(days=day, hours=hour) for day in range(days) for hour in (9, 11, 14)]
+    lines = [",".join(format(at + timedelta(minutes=later), form) for later in (0, 2, 9)) for at in times]
+    path.write_text("\n".join(["arrived,started,ended", *lines]))
+    saved = datetime.fromisoformat("2025-05-20T12:00Z").timestamp()
+    os.utime(path, (saved, saved))
+    assert read_log(path, date_order=order).tickets["arrived"].to_list() == times
+
+
+@pytest.mark.parametrize(
+    ("titles", "first"),
+    [
+        (["9.1", "9.2", "9.3"], date(2024, 9, 1)),
+        (["1.9", "2.9", "3.9"], date(2024, 9, 1)),
+        (["12月31日", "1月1日", "1月2日"], date(2024, 12, 31)),
+    ],
+)
+def test_sheet_names_without_a_year_stay_together(titles, first):
+    assert parse_title_dates(titles, "", date(2025, 5, 20)) == [first + timedelta(n) for n in range(3)]

@@ -69,9 +69,9 @@ def read_step_tables(
 class _StepReader(LogFileReader):
     """A reader that finds the times of steps by their values and by keywords, besides whole headings."""
 
-    def _read_table(self) -> RawTable:
+    def _read_table(self, order: DateOrder | None) -> RawTable:
         """Read the table, and join columns such as Start Date and Start Time."""
-        table = super()._read_table()
+        table = super()._read_table(order)
         self._kinds = {column.name: _find_time_kind(column) for column in table.cells}
         clocks = {normalise_name(name): name for name, kind in self._kinds.items() if kind == "clock"}
         for day in [name for name, kind in self._kinds.items() if kind == "day"]:

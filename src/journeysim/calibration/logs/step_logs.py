@@ -16,6 +16,7 @@ from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S
 from journeysim.calibration.logs.censoring import STEP_MOMENT, censor_open_cases, find_earlier_cases
+from journeysim.calibration.logs.overnight_work import measure_overnight_work
 from journeysim.calibration.logs.records import (
     Log,
     LogReadOptions,
@@ -100,7 +101,7 @@ def read_step_log(
     -------
     One row per step, sorted by case and start. ``case``, ``activity`` and ``resource`` are text. ``queued``,
     ``start``, ``end`` and ``left`` (when the step was abandoned) are local times. ``service_s`` is in
-    seconds. Unknown or unusable values are null.
+    seconds of working time. Unknown or unusable values are null.
 
     Raises
     ------
@@ -226,6 +227,9 @@ def _clean_steps(cleaning: LogCleaner) -> None:
         ("open for more than 4 hours, probably never closed", is_long & ~is_usual.over("activity")),
     ):
         cleaning.fix_rows(rule, bad, "durations not used", service_s=pl.lit(None, pl.Float64))
+    worked = pl.lit(measure_overnight_work(cleaning.rows))
+    rule, done = gettext_noop("work that paused overnight"), gettext_noop("only working hours counted")
+    cleaning.fix_rows(rule, worked.is_not_null(), done, service_s=worked)
     cleaning.flag_rows(
         "no end time", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used"
     )

@@ -13,6 +13,7 @@ from typing import Any
 import polars as pl
 
 from journeysim.language import gettext_noop, lazy_format
+from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.column_names import (
     load_custom_names,
     match_columns_by_name,
@@ -57,6 +58,7 @@ def split_by_branch(
     columns: Mapping[str, str],
     root: Path,
     renamed: Mapping[str, str],
+    order: DateOrder | None = None,
 ) -> dict[str, BranchRows]:
     """Split the rows of a bank's ticket logs by branch.
 
@@ -72,6 +74,7 @@ def split_by_branch(
     columns : column names by role, as given by the user.
     root : the folder that contains all exports.
     renamed : the name to use for each renamed branch, keyed by its name in the records.
+    order : the order of day and month, as given by the user.
 
     Raises
     ------
@@ -96,7 +99,7 @@ def split_by_branch(
             faults.append((file, fault))
             continue
         # Take dates from titles now, before the rows are separated from their sheets and files.
-        cells, _ = complete_dates(table.cells, table.titles, file.path)
+        cells, _ = complete_dates(table.cells, table.titles, file.path, order)
         custom_names = load_custom_names(file.path, root.parent)
         given = {key: name for key, name in columns.items() if name in cells.columns}
         given |= match_columns_by_name(cells.columns, _get_custom_place_names(custom_names), given)

@@ -287,7 +287,7 @@ class LogFileReader:
         """Return a log file's rows with standard column names, or None if the file has an error."""
         self.faults, self.problems, self.notes = [], [], []
         try:
-            self.table = self._read_table()
+            self.table = self._read_table(order)
             return self._build_rows(order)
         except DataFileError as fault:
             self.faults.append(fault)
@@ -312,11 +312,13 @@ class LogFileReader:
         The default implementation does nothing.
         """
 
-    def _read_table(self) -> RawTable:
+    def _read_table(self, order: DateOrder | None) -> RawTable:
         self.file, table = load_table(
             self.file, self._is_header, MAX_ROWS, keep_ragged=True, required=self._columns.values()
         )
-        cells, dated = complete_dates(_blank_repeated_headers(table.cells), table.titles, self.file.path)
+        cells, dated = complete_dates(
+            _blank_repeated_headers(table.cells), table.titles, self.file.path, order
+        )
         # polars 2.1 panics when it combines columns with different chunk layouts.
         return replace(
             table, cells=cells.rechunk(), form=join_messages(filter(None, (table.form, dated)), "{}, {}")
