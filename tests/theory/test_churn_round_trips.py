@@ -118,6 +118,12 @@ def test_a_given_end_is_kept_however_little_happens_before_it():
     assert fit.records[0].until == date(2025, 12, 31)
 
 
+def test_a_mistyped_export_date_is_stray():
+    export = pl.Series("as_of", [date(2024, 6, 30)] * 499 + [date(2042, 6, 30)])
+    fit = fit_churn(list_customers(CONSTANT, 2, size=500).with_columns(export))
+    assert fit.records[0].until == date(2024, 6, 30)
+
+
 def test_placeholder_tenures_do_not_decide_the_result():
     days = (pl.col("left").fill_null(EXPORT.item()) - pl.col("joined")).dt.total_days()
     table = list_customers(CONSTANT, 3).select(tenure_months=days // 30, churned=pl.col("left").is_not_null())

@@ -298,7 +298,8 @@ def _to_days(periods: Sequence[Period | None], share: float) -> FloatArray:
         [
             np.nan if each is None else each.start.toordinal() + share * max(each.months * DAYS_PER_MONTH, 1)
             for each in periods
-        ]
+        ],
+        np.float64,
     )
 
 

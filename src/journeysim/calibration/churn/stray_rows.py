@@ -72,7 +72,7 @@ class Exposure:
         edges = np.concatenate([self.begin, np.maximum(self.end, self.begin)])
         changes, place = np.unique(edges, return_inverse=True)
         customers = np.cumsum(np.bincount(place, np.concatenate([self.count, -self.count])))
-        return np.interp(days, changes, [0, *np.cumsum(customers[:-1] * np.diff(changes))])
+        return np.asarray(np.interp(days, changes, [0, *np.cumsum(customers[:-1] * np.diff(changes))]))
 
 
 def find_longest_tenure(tenures: FloatArray, count: FloatArray) -> float:

@@ -104,7 +104,7 @@ class RetentionFit:
         slopes = self._differentiate(lambda curve: _predict_churn(curve, self.tables))
         information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
         gradient = self._differentiate(quantity)
-        return Z_95 * math.sqrt(max(gradient @ np.linalg.pinv(information) @ gradient, 0.0))
+        return Z_95 * math.sqrt(max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0))
 
     def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
         perturbed = self.parameters + _DIFFERENCE_STEP * np.eye(self.parameters.size)
