@@ -1,6 +1,6 @@
 """Measure how much a survey of word of mouth narrows the 80% range, and how often that range holds the truth.
 
-    python tools/survey_coverage.py 12      # each trial takes about 25 seconds
+    python tools/survey_coverage.py 12      # each trial takes about 15 seconds
 
 A trial draws a true bank of each kind, surveys its customers, and simulates a second teller with that survey.
 A ``preset`` bank is a random sample of the preset. In an ``untied`` bank, the parameters of word of mouth

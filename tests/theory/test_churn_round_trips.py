@@ -54,7 +54,7 @@ def read_interval(fit):
 
 
 @pytest.mark.parametrize(
-    "lists", [pytest.param(4, marks=pytest.mark.slow), pytest.param(40, marks=pytest.mark.claims)]
+    "lists", [pytest.param(10, marks=pytest.mark.slow), pytest.param(40, marks=pytest.mark.claims)]
 )
 @pytest.mark.parametrize(
     ("truth", "years", "tolerance"),

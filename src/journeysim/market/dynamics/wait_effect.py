@@ -68,6 +68,9 @@ class WaitEffect:
         hazard : shape (reasons, people), the calibrated monthly hazards at a strength of 1.
         """
         ours, stratum = self.memory.stratify(state.bank == OURS, state.segment, state.tenure)
+        if not ours.size:  # nobody has queued, so all our customers are alike
+            ours = np.flatnonzero(state.bank == OURS)
+            stratum = np.zeros_like(ours)
         hazard, satisfaction, wait = hazard[:, ours], state.satisfaction[ours], self.memory.wait_min[ours]
         involuntary, voluntary = hazard[:FIRST_VOLUNTARY].sum(axis=0), hazard[FIRST_VOLUNTARY:].sum()
         if state.propensity is not None:  # they are independent of the waits, and would only add noise

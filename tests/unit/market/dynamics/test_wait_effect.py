@@ -76,6 +76,13 @@ def test_a_ratio_out_of_reach_is_clipped(ratio, strength, low, high):
     assert low <= effect.ratio <= high
 
 
+def test_without_a_queue_the_assumed_strength_stays():
+    effect = warm_up(
+        {RATIO: 1.1, "touchpoints.counter": {"service_time": "3 min"}}, customers=300
+    ).wait_effect
+    assert (effect.strength, effect.ratio, {*effect.customers.wait_min}) == (1, 1, {0})
+
+
 @pytest.mark.slow
 def test_the_ratio_changes_an_options_effect_but_not_total_churn():
     def compute_churn(ratio):
