@@ -1,8 +1,9 @@
 """Command-line entry point of the benchmark.
 
 The benchmark fails if the engines disagree, if 8 times the work takes more than `MAX_TIME_RATIO` times as
-long, if a delay between visits makes a market take more than `MAX_DELAY_RATIO` times as long, if a command is
-slower than in the last release or misses its goal, or if the main example is less precise than required.
+long, if a delay between visits makes a market take more than `MAX_DELAY_RATIO` times as long, if same-day
+contacts cost too much, if a command is slower than in the last release or misses its goal, or if the main
+example is less precise than required.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ from bench.own_rules import measure_rules, print_rules
 from bench.precision import compare_with_release
 from bench.records import ROWS, measure_fits, print_fits
 from bench.release import LAST_RELEASE
+from bench.same_day import check_same_day, measure_same_day
 from bench.scaling import MAX_TIME_RATIO, measure_scaling, print_scaling
 from bench.targets import measure_runs, measure_targets, print_runs, print_targets
 from bench.trainers_page import FRAME_TARGET_MS, has_browser, measure_frames
@@ -88,6 +90,7 @@ def main() -> int:
     runs = measure_runs(load_model("b")) if options.days else []
     rule_overheads = measure_rules(load_model("b")) if options.days else []
     scaling = measure_scaling() if options.days else []
+    same_day_ms = measure_same_day() if options.days else {}
     if targets:
         print_targets(targets)
         print_rules(rule_overheads)
@@ -134,6 +137,7 @@ def main() -> int:
             for market in markets
         ],
         "delay_ratio": delay_ratio,
+        "same_day_ms": same_day_ms,
         "fits": [asdict(fit) for fit in fits],
         "help_s": [round(value, 4) for value in help_s],
         **{name: round(value, 2) for name, value in page_ms.items()},
@@ -146,6 +150,7 @@ def main() -> int:
     if has_browser() and not check_animation():
         failed.append("animation")
     if options.days:
+        failed += check_same_day(same_day_ms)
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -31,6 +31,10 @@ class CaseVisits(Struct):
     """The visits of a day and their steps."""
 
 
+class LiveVisits(Struct):
+    """The visits of a live day, with room for more."""
+
+
 class CaseResult(IntEnum):
     """The lists in which the scheduler leaves its results."""
 
@@ -71,9 +75,9 @@ class CaseState:
     def __reduce__(self) -> NoReturn:
         raise TypeError("open cases cannot leave their process; copy them with CaseState(original)")
 
-    def call(self, name: str, *arguments: Any) -> int:
+    def call(self, name: str, *arguments: Any, calls_back: bool = False) -> int:
         """Call a function of case_scheduler.c on this state."""
-        return call(name, self._handle, *arguments)
+        return call(name, self._handle, *arguments, calls_back=calls_back)
 
     def take(self, first: CaseResult, last: CaseResult) -> list[NDArray[Any]]:
         """Remove and return some consecutive kinds of result. The fields of contacts form a flat array."""

@@ -12,15 +12,17 @@ from typing import Any
 import numpy as np
 
 from journeysim.branch.cases.arrival_profile import ArrivalProfile
+from journeysim.branch.cases.compiled_branch import CompiledBranch
 from journeysim.branch.cases.compiled_cases import CompiledCases
 from journeysim.branch.cases.contact_rows import Contact, stack_visits
 from journeysim.branch.cases.day_report import ClosedCase, VisitKey
 from journeysim.branch.cases.file_steps import FileStep
 from journeysim.branch.cases.follow_ups import CasePath
 from journeysim.branch.cases.legs import DELAY, Leg, Wait
-from journeysim.branch.cases.same_day import CaseScheduler, EngineDay, ScheduledDay, Stranded
+from journeysim.branch.cases.same_day import CaseScheduler, ScheduledDay, Stranded
 from journeysim.branch.cases.timing import list_file_groups
 from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
+from journeysim.branch.engines.day_engine import DayEngine, EngineDay
 from journeysim.branch.engines.steps import NONE, OUTCOMES, StepArrays, make_endless_route_error
 from journeysim.branch.model.day_plan import TICKS_PER_DAY, OutsideRoster
 from journeysim.branch.model.funnel import format_unserved_cause
@@ -48,6 +50,7 @@ class CompiledScheduler(CaseScheduler):
         super().__init__(today)
         self._cases, self._state = cases, cases.state
         self._noted: tuple[StepArrays, CaseVisits] | None = None  # the latest visits that were packed
+        self._branch: CompiledBranch | None = None
 
     def open_day(self, stranded: Sequence[Stranded]) -> tuple[IntArray, dict[int, CasePath]]:
         """Advance to the opening, and return the morning's contacts and their paths."""
@@ -72,6 +75,13 @@ class CompiledScheduler(CaseScheduler):
         self._advance("advance_to_opening")
         contacts, *waits = self._state.take(CaseResult.MORNING_CONTACTS, CaseResult.REACHED)
         return _to_columns(contacts), self._file_waits(*waits)[0]
+
+    def simulate(self, draws: Draws, out_of_hours: Sequence[ArrivalArrays], engine: DayEngine) -> EngineDay:
+        """Simulate the day, and then file the waits that have ended."""
+        day = super().simulate(draws, out_of_hours, engine)
+        waits = self._state.take(CaseResult.WAITS, CaseResult.REACHED)
+        self._file_waits(*(waits if self.today.is_followed else self._select_histories(*waits)))
+        return day
 
     def flag_enquiries(self, arrivals: ArrivalArrays) -> BoolArray:
         """Return which of today's visits are status enquiries."""
@@ -108,26 +118,44 @@ class CompiledScheduler(CaseScheduler):
         self._state.call("record_unfinished_waits")
         return self._file_waits(*self._state.take(CaseResult.WAITS, CaseResult.REACHED))[1]
 
-    def _note_branch_day(self, day: EngineDay) -> None:
-        today, plan = self.today, day.draws.plan
-        rosters = plan.day.outside_rosters
+    def _list_duty(self, draws: Draws) -> StructArray:
+        today, rosters = self.today, draws.plan.day.outside_rosters
         if rosters:
             rosters = tuple(draw_outside_rosters(today.journey, rosters, today.day, today.streams))
-        duty = _list_duty_changes(IdentityKey(plan, day.draws.capacity[0]), rosters, today.until)
+        return _list_duty_changes(IdentityKey(draws.plan, draws.capacity[0]), rosters, today.until)
+
+    def _note_branch_day(self, day: EngineDay) -> None:
+        duty = self._list_duty(day.draws)
         self._state.call("note_branch_day", self._pack_visits(day.draws.arrivals, day.steps), duty, duty.size)
+
+    def _open_live_day(self, draws: Draws, engine: DayEngine) -> bool:
+        former, self._branch = self._branch, None
+        if not engine.is_compiled or (former and former.has_failed):  # a whole day reports the error
+            return False
+        duty, growth = self._list_duty(draws), former.growth if former else 1
+        self._branch = CompiledBranch(
+            self._state, draws, engine.rules, duty, self.timing.needs_branch, growth
+        )
+        return True
+
+    def _update_live_day(self, contacts: IntArray, cancelled: Sequence[VisitKey]) -> None:
+        """Do nothing, because `feed_branch` in C has done it."""
 
     def _note_visits(self, draws: Draws, steps: StepArrays) -> None:
         self._state.call("note_visits", self._pack_visits(draws.arrivals, steps))
 
-    def _work(self) -> tuple[IntArray, list[VisitKey]]:
-        self._advance("work_on_cases")
-        *waits, contacts, facts = self._state.take(CaseResult.WAITS, CaseResult.CANCELLED_CONTACTS)
-        self._file_waits(*waits)
+    def _work(self, engine: DayEngine) -> tuple[IntArray, list[VisitKey]]:
+        branch, has_user_code = self._branch, engine.has_user_code
+        handle = branch.handle if branch else 0
+        self._advance("work_on_cases", handle, has_user_code, calls_back=has_user_code)
+        self._must_restart = branch is not None and branch.check_lost()
+        contacts, facts = self._state.take(CaseResult.COMING_CONTACTS, CaseResult.CANCELLED_CONTACTS)
         return _to_columns(contacts), [(case, contact) for case, contact, _ in facts.reshape(-1, 3).tolist()]
 
-    def _advance(self, function: str) -> None:
+    def _advance(self, function: str, *arguments: int, calls_back: bool = False) -> None:
         """Call one of the functions that move the clock."""
-        while (status := self._state.call(function)) == EngineStatus.NEEDS_KEYS:
+        move = partial(self._state.call, function, *arguments, calls_back=calls_back)
+        while (status := move()) == EngineStatus.NEEDS_KEYS:
             self._cases.prepare_more_keys()
         if status < 0:
             plan, name = self.today.plan, self._cases.steps.names[NONE - status]
@@ -166,6 +194,15 @@ class CompiledScheduler(CaseScheduler):
             )
             self._noted = steps, visits
         return self._noted[1]
+
+    def _select_histories(
+        self, records: StructArray, legs: StructArray, reached: StructArray
+    ) -> list[StructArray]:
+        """Keep only the cases with several waits, whose histories a later map with outcomes would need."""
+        case, begins = records["case_id"], records["event"] == _BEGINS
+        is_kept = np.isin(case, [*case[begins].tolist(), *self._cases.histories])
+        kept_steps = is_kept[~begins].repeat(len(self._cases.steps.names))
+        return [records[is_kept], legs[is_kept.repeat(records["leg_count"])], reached[kept_steps]]
 
     def _file_waits(
         self, records: StructArray, leg_records: StructArray, reached_steps: StructArray
@@ -317,7 +354,7 @@ def _list_duty_changes(key: IdentityKey, outside: Sequence[OutsideRoster], until
     for roster in outside:
         later |= {(tick, roster.group): count for tick, count in roster.changes if closes <= tick < until}
     changes += sorted((tick, group, count) for (tick, group), count in later.items())
-    return np.array(changes, case_loop.STAFF_CHANGE_DTYPE)
+    return np.array(sorted(changes), case_loop.STAFF_CHANGE_DTYPE)
 
 
 def _pack_channel_hours(today: ScheduledDay) -> dict[str, Any]:

@@ -24,7 +24,8 @@ class Timing:
     needs_branch: BoolArray  # shape (touchpoints,), whether it can reach a queue or a custom rule
     must_stop: BoolArray  # shape (touchpoints,), whether such a visit can affect the open cases
     has_timed_contacts: bool  # whether a wait can end with a contact at a moment instead of on a date
-    is_replayed: bool  # whether a contact during the day can move the beginning of another wait
+    queues_matter: bool  # whether what happens in the queues can affect the open cases
+    is_interleaved: bool  # whether a contact during the day can move the beginning of another wait
 
 
 def compile_timing(journey: Journey, plan: BranchPlan, ruled: frozenset[str]) -> Timing:
@@ -85,7 +86,8 @@ def _compile_timing(key: IdentityKey, ruled: frozenset[str]) -> Timing:
         needs_branch=needs_branch,
         must_stop=leads_to_wait | (is_queued & queues_matter),
         has_timed_contacts=bool(contacts),
-        is_replayed=queues_matter and bool(needs_branch[contacts + enquiries].any()),
+        queues_matter=queues_matter,
+        is_interleaved=queues_matter and bool(needs_branch[contacts + enquiries].any()),
     )
 
 

@@ -106,8 +106,12 @@ class Draws:
     @cached_property
     def acceptable_wait(self) -> IntArray:
         """Longest wait, in ticks, that each visitor finds acceptable, or `NEVER` if there is no limit."""
+        return self._draw_ticks(*self.describe_acceptable_wait())
+
+    def describe_acceptable_wait(self) -> tuple[DurationTable, StructArray, list[int]]:
+        """Return the distributions of `acceptable_wait`, their keys, and their indices by class."""
         table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
-        return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
+        return table, table.make_keys(self.streams, [""]), by_class
 
     @cached_property
     def rule_draws(self) -> StructArray:

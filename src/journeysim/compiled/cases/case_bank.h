@@ -2,7 +2,7 @@
 #ifndef CASE_BANK_H
 #define CASE_BANK_H
 
-#include "case_state.h"
+#include "case_branch.h"
 
 static inline Task *get_task(const Cases *s, File file) { return &s->cases.at[file.slot]->tasks.at[file.task]; }
 
@@ -12,20 +12,26 @@ static inline void add_count(Cases *s, int64_t step, enum StepCount count, int64
 
 /* -- queues of files ------------------------------------------------------------------------------------------- */
 
-static inline int joined_earlier(const Task *one, const Task *other) {
-    return one->joined != other->joined ? one->joined < other->joined : one->serial < other->serial;
+static inline Position get_position(const Cases *s, File file) {
+    const Task *task = get_task(s, file);
+    return (Position){task->level, task->joined, task->serial};
 }
 
-static inline int is_ahead(const Task *one, const Task *other) {
-    return one->level != other->level ? one->level < other->level : joined_earlier(one, other);
+static inline int joined_earlier(Position one, Position other) {
+    return one.joined != other.joined ? one.joined < other.joined : one.serial < other.serial;
+}
+
+static inline int is_ahead(Position one, Position other) {
+    return one.level != other.level ? one.level < other.level : joined_earlier(one, other);
 }
 
 /* Returns the position in its queue at which a file is or belongs. */
 static int64_t locate_file(const Cases *s, const Task *task) {
     const FileQueue *queue = &s->queues.at[task->queue];
+    Position position = {task->level, task->joined, task->serial};
     int64_t low = 0, high = queue->size;
     while (low < high) {
-        if (is_ahead(get_task(s, queue->at[(low + high) / 2]), task)) low = (low + high) / 2 + 1;
+        if (is_ahead(get_position(s, queue->at[(low + high) / 2]), position)) low = (low + high) / 2 + 1;
         else high = (low + high) / 2;
     }
     return low;
@@ -36,11 +42,23 @@ static void enqueue_file(Cases *s, File file) {
     INSERT(s->queues.at[get_task(s, file)->queue], at, file);
 }
 
+/* Stops the work on an active file, and books what has been done. */
+static void put_down(Cases *s, int64_t at) {
+    ActiveFile active = s->active.at[at];
+    Task *task = get_task(s, active.file);
+    int64_t group = active.group_number, ticks = s->clock - active.since;
+    task->remaining = active.remaining, task->cost = active.cost;
+    s->today.busy[group] += ticks;
+    if (!s->today.teams[group].is_machine) task->worked += ticks, add_count(s, task->step, FILES_WORKED, ticks);
+    s->teams.at[group].working--;
+    REMOVE(s->active, at);
+}
+
 /* Takes a file away from its staff or its queue. */
 static void remove_file(Cases *s, Task *task) {
     int64_t at = 0;
-    while (at < s->active.size && get_task(s, s->active.at[at].file) != task) at++;
-    if (at < s->active.size) REMOVE(s->active, at);
+    while (at < s->active.size && s->active.at[at].position.serial != task->serial) at++;
+    if (at < s->active.size) put_down(s, at);
     else at = locate_file(s, task), REMOVE(s->queues.at[task->queue], at);
     s->file_count--;
     task->queue = NONE;
@@ -292,17 +310,17 @@ static void list_spare_staff(Cases *s, const CaseVisits *day, const StaffChange 
     for (int64_t i = 0; i < s->teams.size; i++) s->teams.at[i].free = s->teams.at[i].is_listed = 0;
 }
 
-/* Leaves a group only as many files as it has free staff, and returns the number of those. */
-static int64_t interrupt_work(Cases *s, int64_t group, int64_t servers) {
-    for (;;) {
-        int64_t count = 0, last = NONE;
-        for (int64_t i = 0; i < s->active.size; i++) {
-            if (s->active.at[i].group_number != group) continue;
-            if (!count++ || is_ahead(get_task(s, s->active.at[last].file), get_task(s, s->active.at[i].file))) last = i;
-        }
-        if (count <= servers) return count;
-        enqueue_file(s, s->active.at[last].file);
-        REMOVE(s->active, last);
+/* Leaves a group only as many files as it has free staff. */
+static void interrupt_work(Cases *s, int64_t group, int64_t servers) {
+    while (s->teams.at[group].working > servers) {
+        const ActiveFile *files = s->active.at;
+        int64_t first = 0;
+        while (files[first].group_number != group) first += s->teams.at[files[first].group_number].working;
+        int64_t last = first + s->teams.at[group].working - 1;
+        for (int64_t i = last - 1; i >= first; i--)
+            if (is_ahead(files[last].position, files[i].position)) last = i;
+        enqueue_file(s, files[last].file);
+        put_down(s, last);
     }
 }
 
@@ -316,37 +334,65 @@ static FileQueue *choose_queue(Cases *s, int64_t group) {
         FileQueue *queue = &s->queues.at[get_map(s)->cases.queues[number]];
         if (!queue->size || queue->size < plan->from_length[group * plan->queue_count + number]) continue;
         if (!rules->takes_longest_wait) return queue;
-        if (!chosen || joined_earlier(get_task(s, queue->at[0]), get_task(s, chosen->at[0]))) chosen = queue;
+        if (!chosen || joined_earlier(get_position(s, queue->at[0]), get_position(s, chosen->at[0]))) chosen = queue;
     }
     return chosen;
 }
 
 /* Gives each group as many files as it has free staff. */
 static void assign_files(Cases *s, int64_t now) {
-    int64_t groups = get_map(s)->engine.group_count, working[groups + 1];
-    for (int64_t group = 0; group < groups; group++) working[group] = interrupt_work(s, group, s->teams.at[group].free);
+    int64_t groups = get_map(s)->engine.group_count;
+    for (int64_t group = 0; group < groups; group++) interrupt_work(s, group, s->teams.at[group].free);
     for (int64_t group = 0; group < groups; group++) {
         Team *team = &s->teams.at[group];
         if (team->is_listed && !team->rank) team->rank = ++s->ranked_teams;
-        for (FileQueue *queue; working[group] < team->free && (queue = choose_queue(s, group)); working[group]++) {
+        for (FileQueue *queue; team->working < team->free && (queue = choose_queue(s, group)); team->working++) {
             File file = queue->at[0];
             REMOVE(*queue, 0);
             int64_t at = s->active.size;
             while (at > 0 && s->teams.at[s->active.at[at - 1].group_number].rank > team->rank) at--;
-            INSERT(s->active, at, (ActiveFile){file, group});
-            get_task(s, file)->group = (int32_t)get_map(s)->cases.groups[group];
-            if (get_task(s, file)->started == NEVER) begin_work(s, file, now);
+            Task *task = get_task(s, file);
+            task->group = (int32_t)get_map(s)->cases.groups[group];
+            if (task->started == NEVER) begin_work(s, file, now);
+            INSERT(s->active, at, (ActiveFile){task->remaining, task->cost, get_position(s, file), file, group, now});
         }
     }
 }
 
-static inline int64_t find_ticks_left(const Cases *s, const ActiveFile *active) {
-    double time_factor = get_map(s)->engine.groups[active->group_number].time_factor;
-    return (int64_t)ceil(get_task(s, active->file)->remaining * time_factor);
+/* Returns the ticks until the next file is done, or `most` if that is less. */
+static int64_t limit_ticks(const Cases *s, int64_t most) {
+    for (int64_t i = 0; i < s->active.size;) {
+        int64_t group = s->active.at[i].group_number;
+        double time_factor = get_map(s)->engine.groups[group].time_factor;
+        for (int64_t end = i + s->teams.at[group].working; i < end; i++) {
+            double ticks = s->active.at[i].remaining * time_factor;
+            if (ticks < (double)most) most = (int64_t)ceil(ticks);
+        }
+    }
+    return most;
 }
 
-/* Lets the free staff work until their number changes, a file is done or it is `until`, and returns that time. */
-static int64_t work_on_files(Cases *s, int64_t now, int64_t until) {
+/* Moves the clock and the work on all active files on by some ticks. */
+static void advance_work(Cases *s, int64_t ticks) {
+    s->clock += ticks;
+    for (int64_t i = 0; i < s->active.size;) {
+        int64_t group = s->active.at[i].group_number;
+        double time_factor = get_map(s)->engine.groups[group].time_factor, progress = (double)ticks / time_factor;
+        double wage = s->today.teams[group].cost_per_hour * (double)ticks / (60 * TICKS_PER_MINUTE);
+        for (int64_t left = s->teams.at[group].working; left > 0; left--) {
+            ActiveFile *active = &s->active.at[i];
+            int is_done = active->remaining * time_factor <= (double)ticks;
+            active->cost += wage;
+            active->remaining = active->remaining > progress ? active->remaining - progress : 0.0;
+            if (is_done) leave_backlog(s, active->file, s->clock);
+            else i++;
+        }
+    }
+}
+
+/* Lets the free staff work until their number changes, a file is done or it is `until`. */
+static void work_on_files(Cases *s, Branch *b, int64_t until) {
+    int64_t now = s->clock;
     for (; s->next_change < s->changes.size; s->next_change++) {
         const StaffChange *change = &s->changes.at[s->next_change];
         if (s->midnight + change->tick > now) {
@@ -357,22 +403,8 @@ static int64_t work_on_files(Cases *s, int64_t now, int64_t until) {
         s->teams.at[change->group_number].is_listed = 1;
     }
     assign_files(s, now);
-    int64_t ticks = until - now;
-    for (int64_t i = 0; i < s->active.size; i++) ticks = earlier_of(ticks, find_ticks_left(s, &s->active.at[i]));
-    for (int64_t i = 0; i < s->active.size;) {
-        ActiveFile active = s->active.at[i];
-        Task *task = get_task(s, active.file);
-        const FileTeam *team = &s->today.teams[active.group_number];
-        int is_done = find_ticks_left(s, &active) == ticks;
-        s->today.busy[active.group_number] += ticks;
-        if (!team->is_machine) task->worked += ticks, add_count(s, task->step, FILES_WORKED, ticks);
-        task->cost += team->cost_per_hour * (double)ticks / (60 * TICKS_PER_MINUTE);
-        double time_factor = get_map(s)->engine.groups[active.group_number].time_factor;
-        task->remaining = fmax(task->remaining - (double)ticks / time_factor, 0.0);
-        if (is_done) leave_backlog(s, active.file, now + ticks);
-        else i++;
-    }
-    return now + ticks;
+    until = follow_branch(s, b, now, now + limit_ticks(s, until - now));
+    advance_work(s, until - now);
 }
 
 #endif

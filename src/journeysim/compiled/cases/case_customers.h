@@ -131,8 +131,8 @@ static void release(Cases *s, Case *c) {
         int64_t at = locate_fact(&s->visits, c->number, enquiry.contact);
         c->contacts--;
         if (find_fact(&s->visits, c->number, enquiry.contact)) REMOVE(s->visits, at);
-        APPEND(s->cancelled, (Fact){c->number, enquiry.contact, 0});
-        s->must_stop |= (int)s->today.steps[enquiry.step].must_stop;
+        APPEND(s->cancelled, (Fact){c->number, enquiry.contact, enquiry.tick - s->midnight});
+        s->must_stop += (int)s->today.steps[enquiry.step].must_stop;
     }
     stop_work(s, c);
     c->serial = 0;
@@ -146,7 +146,7 @@ static void add_contact(Cases *s, Contacts *list, Case *c, int64_t step, int64_t
                                 c->number, to_run_number(s, c->began), ++c->contacts,
                                 (int64_t)ceil(DELAY_RATIO_SCALE * ratio), tick, (int64_t)words.word[0],
                                 (int64_t)words.word[1]});
-    if (list == &s->coming) s->must_stop |= (int)s->today.steps[step].must_stop;
+    if (list == &s->coming) s->must_stop += (int)s->today.steps[step].must_stop;
 }
 
 /* Returns the time of a wait's contact, if it follows the day's arrivals, as a share of those. */

@@ -66,7 +66,7 @@ enum NeedCount { CASES_PROMISED, CASES_IN_TIME, CASES_ENQUIRIES, NEED_COUNTS };
 /* One open day, as in `Today`. */
 typedef struct {
     /* today's map */
-    int64_t map, step_count, queue_count, has_channels, has_timed_contacts, is_replayed;
+    int64_t map, step_count, queue_count, has_channels, has_timed_contacts, is_interleaved;
     const CaseStep *steps;
     const NeedLimits *needs;
     const FileTeam *teams;
@@ -91,6 +91,22 @@ typedef struct {
     const RuleEffects *effects; /* NULL without optional queue rules */
     int64_t visit_count, step_count;
 } CaseVisits;
+
+/* The visits of a live day, in the arrays that its engine reads. The scheduler fills those from `known` onwards. */
+typedef struct {
+    int64_t *case_id, *contact, *person, *segment, *need, *case_day;
+    int64_t *tick, *order, *customer_class, *start, *wait_start;
+    uint32_t *low, *high, *day;
+    int64_t *acceptable_wait; /* this and `rule_draws` are NULL unless the engine reads them */
+    RuleDraws *rule_draws;
+    const Distribution *wait_distributions;
+    const double *wait_values;
+    const int64_t *wait_numbers; /* by class */
+    const Key *wait_keys, *callback_key;
+    const uint8_t *needs_branch; /* see `Timing` */
+    const StaffChange *duty;     /* as for list_spare_staff(), in the order of time */
+    int64_t known, capacity, duty_count;
+} LiveVisits;
 
 /* -- results --------------------------------------------------------------------------------------------------- */
 

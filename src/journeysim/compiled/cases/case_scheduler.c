@@ -75,7 +75,7 @@ EXPORT void begin_case_day(int64_t handle, const CaseDayInputs *today) {
     for (int64_t i = 0; i < get_map(s)->cases.need_count * NEED_COUNTS; i++) today->need_counts[i] = 0;
     for (int64_t i = 0; i < get_map(s)->engine.group_count; i++) today->busy[i] = 0;
     s->midnight = today->number * TICKS_PER_DAY, s->clock = s->midnight + today->opens;
-    s->must_stop = 0, s->visits.size = s->departure_steps.size = 0;
+    s->must_stop = 0, s->last_stop = NEVER, s->visits.size = s->departure_steps.size = 0;
     PAD(s->queues, today->queue_count);
     PAD(s->in_hand, today->step_count);
     PAD(s->teams, get_map(s)->engine.group_count);
@@ -145,12 +145,6 @@ EXPORT int64_t advance_to_opening(int64_t handle) {
 
 /* -- the day --------------------------------------------------------------------------------------------------- */
 
-static int compare_departures(const void *one, const void *other) {
-    const Departure *a = one, *b = other;
-    if (a->tick != b->tick) return compare(b->tick, a->tick);
-    return a->case_id != b->case_id ? compare(b->case_id, a->case_id) : compare(b->contact, a->contact);
-}
-
 /* Begins the open waits that follow some visits or, if their course is not yet certain, lists them in `leaving`. */
 static void note_departures(Cases *s, const CaseVisits *day, int is_certain) {
     const Map *map = get_map(s);
@@ -176,25 +170,92 @@ EXPORT void note_visits(int64_t handle, const CaseVisits *day) { note_departures
 EXPORT void note_branch_day(int64_t handle, const CaseVisits *day, const StaffChange *duty, int64_t size) {
     Cases *s = get_cases(handle);
     s->leaving.size = 0;
-    note_departures(s, day, !s->today.is_replayed);
+    note_departures(s, day, !s->today.is_interleaved);
     if (s->leaving.size) qsort(s->leaving.at, (size_t)s->leaving.size, sizeof(Departure), compare_departures);
     list_spare_staff(s, day, duty, size);
 }
 
-/* Simulates the work on files until the day ends, or until a contact needs the engine. */
-EXPORT int64_t work_on_cases(int64_t handle) {
+static inline Branch *get_branch(int64_t handle) { return (Branch *)(intptr_t)handle; }
+
+/* Opens a live day, which work_on_cases() brings up to the clock. The caller keeps `plan` and all arrays alive. */
+EXPORT int64_t open_branch(int64_t handle, const EngineInputs *plan, const LiveVisits *visits) {
+    Cases *s = get_cases(handle);
+    Branch *b = require_memory(calloc(1, sizeof *b + (size_t)plan->group_count * sizeof *b->on_duty));
+    b->day = require_memory(open_live_day(plan, visits->known));
+    b->visits = *visits, b->count = visits->known, b->next_event = s->today.opens;
+    s->leaving.size = s->changes.size = s->next_change = 0;
+    for (int64_t i = 0; i < s->teams.size; i++) s->teams.at[i].free = s->teams.at[i].is_listed = 0;
+    return (int64_t)(intptr_t)b;
+}
+
+EXPORT void close_branch(int64_t branch) { close_live_day(get_branch(branch)->day), free(get_branch(branch)); }
+
+/* Notes that Python has taken the contacts. Returns NONE if the day can go on, and otherwise the engine's status. */
+EXPORT int64_t check_branch(int64_t branch) {
+    Branch *b = get_branch(branch);
+    b->fed = b->forgotten = 0;
+    return b->is_lost ? get_live_status(b->day) : NONE;
+}
+
+/* Begins the wait that follows the latest contact, if that has stopped the clock and needs no queue. Returns 0 to
+ * leave the contact to Python, which in either case simulates it later, together with others. */
+static int simulate_alone(Cases *s) {
+    enum { ROOM = 32, OPEN_DAYS = 400 }; /* the most steps, and _ALWAYS_OPEN of same_day.py */
+    if (!s->coming.size) return 0;
+    CaseContact c = LAST(s->coming);
+    const CaseStep *step = &s->today.steps[get_map(s)->cases.steps[c.start_number]];
+    if (step->is_queued || !step->must_stop || s->midnight + c.tick != s->clock) return 0;
+    int64_t kind = c.segment * get_map(s)->cases.need_count + c.need_number, bounds[] = {0, 1}, none = NONE;
+    int64_t out[COLUMNS * ROOM], progress[3 + REPORTED_STEPS] = {0};
+    uint32_t low = (uint32_t)c.low, high = (uint32_t)c.high;
+    uint32_t date = find_draw_day(s, &c);
+    EngineInputs plan = get_map(s)->engine;
+    plan.tick = plan.wait_start = &c.tick, plan.start = &c.start_number, plan.customer_class = &kind;
+    plan.low = &low, plan.high = &high, plan.day = &date, plan.starting_line = &none;
+    plan.order = plan.visits_begin = plan.changes_begin = plan.changes_end = bounds;
+    plan.days = 1, plan.closes = OPEN_DAYS * TICKS_PER_DAY, plan.lines = NULL, plan.has_population = 0;
+    if (simulate_days(&plan, out, NULL, ROOM, progress) != DONE) return 0;
+    CaseVisits visit = {&c.case_id, &c.contact, &c.person, &c.segment, &c.need_number, &c.case_day, &low, &high, &date,
+                        .visit = out + VISIT * ROOM, .step = out + STEP * ROOM, .touchpoint = out + TOUCHPOINT * ROOM,
+                        .joined = out + JOINED * ROOM, .ended = out + ENDED * ROOM, .outcome = out + OUTCOME * ROOM,
+                        .follow_up = out + FOLLOW_UP * ROOM, .visit_count = 1, .step_count = progress[1]};
+    note_departures(s, &visit, 1);
+    return 1;
+}
+
+/* Deals with what has stopped the clock, and returns whether it can go on without Python. */
+static int handle_contacts(Cases *s, Branch *b, int64_t has_user_code) {
+    int has_moved = s->last_stop != s->clock; /* otherwise Python looks for an endless loop */
+    int is_alone = has_moved && s->must_stop == 1 && !has_user_code && simulate_alone(s);
+    s->must_stop = 0, s->last_stop = s->clock;
+    if (!is_alone) return b && feed_branch(s, b) && has_moved;
+    if (b) b->fed = s->coming.size;
+    return 1;
+}
+
+/* Simulates the work on files until the day ends, or until a contact needs Python. `branch` can be 0. */
+EXPORT int64_t work_on_cases(int64_t handle, int64_t branch, int64_t has_user_code) {
+    Branch *b = get_branch(branch);
     Cases *s = get_cases(handle);
     int64_t end = s->midnight + s->today.until;
     while (s->clock < end) {
+        follow_branch(s, b, s->clock, s->clock);
+        if (b && b->is_lost) return DONE;
         while (s->leaving.size && s->midnight + LAST(s->leaving).tick <= s->clock)
             begin_wait(s, &s->leaving.at[--s->leaving.size]);
         int64_t status = fire_timers(s, s->clock), until = end;
         if (status != DONE) return status;
-        if (s->must_stop) return s->must_stop = 0, DONE;
+        if (s->must_stop) {
+            if (handle_contacts(s, b, has_user_code)) continue;
+            return DONE;
+        }
         if (s->heap.size) until = earlier_of(until, s->heap.at[0].tick);
         if (s->leaving.size) until = earlier_of(until, s->midnight + LAST(s->leaving).tick);
-        s->clock = s->file_count ? work_on_files(s, s->clock, until) : until;
+        if (s->file_count) work_on_files(s, b, until);
+        else s->clock = follow_branch(s, b, s->clock, until);
     }
+    follow_branch(s, b, NEVER, NEVER);
+    if (b && b->is_lost) return DONE;
     s->now = end - 1;
     while (s->leaving.size) begin_wait(s, &s->leaving.at[--s->leaving.size]);
     while (s->active.size) interrupt_work(s, s->active.at[0].group_number, 0);

@@ -1,7 +1,7 @@
 """Queues of files, on which staff work whenever they are on duty and no customer needs them.
 
 A customer interrupts the work on a file, and so does closing time. The work is later resumed where it
-stopped. Files therefore never delay a customer, and can be simulated after the engine has finished the day.
+stopped. Files therefore never delay a customer, and the engine need not know of them.
 """
 
 from __future__ import annotations
@@ -62,6 +62,11 @@ class Backlog:
                     task.started = now
                     started.append(task)
         return started
+
+    def limit_ticks(self, plan: BranchPlan, most: int) -> int:
+        """Return the ticks until the next file is done, or ``most`` if that is less."""
+        active = ((plan.group_plans[group], task) for group, tasks in self.active.items() for task in tasks)
+        return min([most, *(ceil(task.remaining * staff.time_factor) for staff, task in active)])
 
     def work(self, plan: BranchPlan, most: int, report: CaseDay) -> tuple[int, list[Task]]:
         """Work until a file is done, for at most ``most`` ticks; return the time and the finished files."""

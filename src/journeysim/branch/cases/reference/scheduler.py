@@ -7,32 +7,35 @@ from heapq import heappop
 
 import numpy as np
 
-from journeysim.branch.cases.contact_rows import join_contacts
+from journeysim.branch.cases.contact_rows import join_contacts, merge_stacks
 from journeysim.branch.cases.day_report import VisitKey
 from journeysim.branch.cases.follow_ups import CasePath
 from journeysim.branch.cases.legs import Wait
 from journeysim.branch.cases.reference.bank_side import BankSide
 from journeysim.branch.cases.reference.customer_side import CustomerSide, Departure
 from journeysim.branch.cases.reference.open_cases import OpenCases
-from journeysim.branch.cases.reference.spare_staff import list_spare_staff
+from journeysim.branch.cases.reference.spare_staff import list_duty_changes, list_spare_staff
 from journeysim.branch.cases.reference.time_limits import TimeLimits
 from journeysim.branch.cases.reference.timers import ARRIVE, CALL, DEADLINE, END, FINISH
 from journeysim.branch.cases.reference.today import Today
 from journeysim.branch.cases.reference.waits import Origins
 from journeysim.branch.cases.same_day import (
     CaseScheduler,
-    EngineDay,
     ScheduledDay,
     Stranded,
     flag_visits,
     list_follow_up_steps,
 )
+from journeysim.branch.cases.timing import list_file_groups
+from journeysim.branch.engines.day_engine import DayEngine, EngineDay
+from journeysim.branch.engines.simpy_engine.live_day import LiveDay
+from journeysim.branch.engines.simpy_engine.state import VisitState
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import BUILT_IN_OUTCOMES
-from journeysim.units import BoolArray, IntArray
+from journeysim.units import NEVER, BoolArray, IntArray
 
 
 class ReferenceScheduler(CaseScheduler):
@@ -54,6 +57,10 @@ class ReferenceScheduler(CaseScheduler):
         # The changes of ``_free``, latest first, are derived from the branch's day once there are files.
         self._branch_day: EngineDay | None = None
         self._staff_changes: list[tuple[int, int, int]] | None = None
+        self._live: LiveDay | None = None
+        self._live_origins: dict[int, Origins] = {}  # by the id of the visits' draws
+        self._file_groups = list_file_groups(today.plan)
+        self._duty: list[tuple[int, dict[int, int]]] = []  # from `list_duty_changes`, latest first
 
     def open_day(self, stranded: Sequence[Stranded]) -> tuple[IntArray, dict[int, CasePath]]:
         """Advance to the opening, and return the morning's contacts and their paths."""
@@ -111,12 +118,58 @@ class ReferenceScheduler(CaseScheduler):
 
     def _note_branch_day(self, day: EngineDay) -> None:
         today = self._today
-        if today.timing.is_replayed:
+        if today.timing.is_interleaved:
             departures = self._list_departures(day.draws, day.steps)
             self._leaving = sorted(departures, key=lambda each: (each.tick, each.visit), reverse=True)
         else:
             self._note_visits(day.draws, day.steps)
         self._branch_day, self._staff_changes, self._free = day, None, {}
+
+    def _open_live_day(self, draws: Draws, engine: DayEngine) -> bool:
+        if engine.is_compiled:
+            return False
+        if self._live and engine.processes.selected:
+            self._live.advance(NEVER)  # users' processes must end before they start again
+        today = self.today
+        self._live = LiveDay(draws, today.day, engine.rules, engine.processes, engine.files)
+        self._duty = list_duty_changes(today.journey, today.day, today.until, draws)[::-1]
+        self._leaving, self._staff_changes, self._free, self._live_origins = [], [], {}, {}
+        return True
+
+    def _update_live_day(self, contacts: IntArray, cancelled: Sequence[VisitKey]) -> None:
+        assert self._live is not None
+        self._live.cancel(cancelled)
+        self._must_restart = not self._live.add(merge_stacks([contacts]))
+
+    def _follow_branch(self, now: int, until: int) -> int:
+        """Move the live day on to ``until``, or to its first news after ``now``, and return that time."""
+        live, duty, midnight = self._live, self._duty, self._today.midnight
+        while live and (tick := min(live.peek(), duty[-1][0] if duty else NEVER)) < NEVER:
+            if midnight + tick > until:
+                break
+            if departures := [*filter(None, map(self._describe_departure, live.advance(tick)))]:
+                self._leaving += departures
+                self._leaving.sort(key=lambda each: (each.tick, each.visit), reverse=True)
+            changes = duty.pop()[1] if duty and duty[-1][0] == tick else {}
+            if tick < self._today.plan.day.closes:
+                spare = ((group, live.count_spare(group, tick)) for group in self._file_groups)
+                changes = {group: count for group, count in spare if count != self._free.get(group)}
+            self._free.update(changes)
+            if (departures or changes) and midnight + tick > now:
+                return midnight + tick
+        return until
+
+    def _describe_departure(self, visit: VisitState) -> Departure | None:
+        """Return the end of a live day's visit, if it begins an open wait."""
+        today, draws, row, last = self._today, visit.draws, visit.number, visit.steps[-1]
+        key, rule = (draws.arrivals.case.item(row), draws.arrivals.contact.item(row)), last.follow_up
+        if rule >= len(today.plan.follow_ups) or key in self._begun or key in today.enquiries:
+            return None
+        if not self.timing.is_held[draws.arrivals.need[row], rule]:
+            return None
+        origins = self._live_origins.setdefault(id(draws), Origins(draws))
+        course = [[step.touchpoint, int(step.outcome)] for step in visit.steps]
+        return Departure(last.ended, key, visit.steps[0].joined, rule, course, origins, row)
 
     def _note_visits(self, draws: Draws, steps: StepArrays) -> None:
         for departure in self._list_departures(draws, steps):
@@ -159,7 +212,7 @@ class ReferenceScheduler(CaseScheduler):
 
     # -- the clock -----------------------------------------------------------------------------------------
 
-    def _work(self) -> tuple[IntArray, list[VisitKey]]:
+    def _work(self, engine: DayEngine) -> tuple[IntArray, list[VisitKey]]:  # noqa: ARG002
         self._run_clock()
         today = self._today
         news = join_contacts(today.coming), today.cancelled
@@ -171,6 +224,7 @@ class ReferenceScheduler(CaseScheduler):
         plan, midnight, leaving = today.plan, today.midnight, self._leaving
         now, end = self._clock, midnight + today.until
         while now < end:
+            self._follow_branch(now, now)
             while leaving and midnight + leaving[-1].tick <= now:
                 self._begin_wait(leaving.pop())
             self._fire_timers(now)
@@ -179,15 +233,18 @@ class ReferenceScheduler(CaseScheduler):
                 return
             until = min(heap[0][0] if heap else end, midnight + leaving[-1].tick if leaving else end, end)
             if not backlog:
-                now = until
+                now = self._follow_branch(now, until)
                 continue
             until = min(until, self._update_free_staff(now))
             for task in backlog.assign(plan, self._free, now):
                 self._bank.charge(task)
+            if self._live:
+                until = self._follow_branch(now, now + backlog.limit_ticks(plan, until - now))
             ticks, done = backlog.work(plan, until - now, today.report)
             now += ticks
             for task in done:
                 self._bank.leave_backlog(task, now)
+        self._follow_branch(NEVER, NEVER)
         self._clock, self.state.timers.now = end, end - 1
         while leaving:
             self._begin_wait(leaving.pop())

@@ -20,12 +20,26 @@ def list_spare_staff(
     The changes run from opening to ``until``. Everybody stops at closing and during an unpaid pause, except
     for the groups that follow their own shifts.
     """
-    plan, closes = draws.plan, draws.plan.day.closes
-    counts = {(tick, group): count for tick, group, count in _list_while_open(draws, steps)}
-    counts |= {(closes, group): 0 for _, group in counts}
-    for roster in draw_outside_rosters(journey, plan.day.outside_rosters, day, draws.streams):
-        counts |= {(tick, roster.group): count for tick, count in roster.changes if closes <= tick < until}
-    return sorted((tick, group, count) for (tick, group), count in counts.items())
+    duty = list_duty_changes(journey, day, until, draws)
+    later = [(tick, group, count) for tick, counts in duty for group, count in counts.items()]
+    return sorted(_list_while_open(draws, steps) + later)
+
+
+def list_duty_changes(
+    journey: Journey, day: OpenDay, until: int, draws: Draws
+) -> list[tuple[int, dict[int, int]]]:
+    """Return the ticks at which the paid staff for files change, in order, with their numbers by group.
+
+    Before closing there are no numbers, because they depend on the customers.
+    """
+    hours, groups = draws.plan.day, list_file_groups(draws.plan)
+    duty: dict[int, dict[int, int]] = {t: {} for group in groups for t in hours.paid_rosters[group].ticks}
+    duty[hours.closes] = dict.fromkeys(groups, 0)
+    for roster in draw_outside_rosters(journey, hours.outside_rosters, day, draws.streams):
+        for tick, count in roster.changes:
+            if hours.closes <= tick < until:
+                duty.setdefault(tick, {})[roster.group] = count
+    return sorted(duty.items())
 
 
 def _list_while_open(draws: Draws, steps: StepArrays) -> list[tuple[int, int, int]]:

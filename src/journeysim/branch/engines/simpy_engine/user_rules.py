@@ -18,6 +18,7 @@ class CustomRulesDay(BranchDay):
     def __init__(self, plan: BranchPlan, draws: Draws, day: int, adapter: RuleAdapter) -> None:
         super().__init__(plan, draws, day)
         self.adapter = adapter
+        self.added: dict[VisitState, RuleAdapter] = {}  # for the visits that join a live day
 
     def call_rule(self, rule: str, visit: VisitState, touchpoint: int) -> int | None:
         """Call a custom rule for a visit at a touchpoint.
@@ -32,7 +33,7 @@ class CustomRulesDay(BranchDay):
         completed = [step for step in reversed(visit.steps) if step.ended != NONE]
         steps = [(step.touchpoint, step.joined, step.started, step.ended, step.outcome) for step in completed]
         joined = visit.steps[-1].joined if visit.steps else self.now
-        result = self.adapter.evaluate(
+        result = self.added.get(visit, self.adapter).evaluate(
             [
                 number, visit.number, touchpoint, self.now, joined, visit.waited, visit.has_failed,
                 *[len(queue.waiting) for queue in self.queues],
@@ -49,7 +50,7 @@ class CustomRulesDay(BranchDay):
         The rule does not apply to customers who are already in a line at opening.
         """
         default = super().first_touchpoint(visit)
-        has_starting_line = self.draws.arrivals.line[visit.number] != NONE
+        has_starting_line = visit.draws.arrivals.line[visit.number] != NONE
         custom = None if has_starting_line else self.call_rule("starts_at", visit, default)
         return default if custom is None else custom
 

@@ -1,0 +1,70 @@
+"""A day of the C engine that the compiled scheduler moves on itself; see case_branch.h."""
+
+from __future__ import annotations
+
+import weakref
+from dataclasses import replace
+
+import numpy as np
+
+from journeysim.branch.cases.contact_rows import Contact, stack_contacts, stack_visits, unstack_visits
+from journeysim.branch.engines import native
+from journeysim.branch.engines.custom_rules import OwnRules
+from journeysim.branch.engines.steps import NONE
+from journeysim.branch.sampling.draws import Draws
+from journeysim.compiled import EngineStatus, StructArray
+from journeysim.compiled.binding import call
+from journeysim.compiled.case_loop import CaseState, LiveVisits
+from journeysim.units import BoolArray
+
+_BLANK = stack_contacts(np.zeros((len(Contact._fields), 1), np.int64), 0)
+_SHARED = "tick", "order", "customer_class", "start", "wait_start", "low", "high", "day"
+
+
+class CompiledBranch:
+    """A live day with room for half as many visits again, and ``growth`` times the usual stream keys."""
+
+    def __init__(
+        self,
+        state: CaseState,
+        draws: Draws,
+        rules: OwnRules | None,
+        duty: StructArray,
+        needs_branch: BoolArray,
+        growth: int,
+    ) -> None:
+        self.growth, known = growth, draws.arrivals.tick.size
+        room = _BLANK.repeat(known // 2 + 16, axis=1)
+        visits = unstack_visits(np.concatenate([stack_visits(draws.arrivals), room], axis=1))
+        self._engine = native.LiveInputs(replace(draws, arrivals=visits), known, rules, growth)
+        inputs, (table, keys, by_class) = self._engine.inputs, draws.describe_acceptable_wait()
+        self._visits = LiveVisits(
+            case_id=visits.case,
+            **{name: getattr(visits, name) for name in ("contact", "person", "segment", "need", "case_day")},
+            **{name: getattr(inputs, name) for name in _SHARED},
+            acceptable_wait=inputs.acceptable_wait if inputs.acceptable_wait.size else None,
+            rule_draws=inputs.rule_draws if inputs.rule_draws.size else None,
+            wait_distributions=table.arrays[0],
+            wait_values=table.arrays[1],
+            wait_numbers=np.array(by_class),
+            wait_keys=keys,
+            callback_key=draws.streams.keys(["callback/accepts"]),
+            needs_branch=needs_branch,
+            duty=duty,
+            duty_count=duty.size,
+            known=known,
+            capacity=visits.tick.size,
+        )
+        self.handle = state.call("open_branch", inputs, self._visits)
+        weakref.finalize(self, call, "close_branch", self.handle).atexit = False
+        self.has_failed = False
+
+    def check_lost(self) -> bool:
+        """Return whether the day has to be opened again. Call this after taking the contacts."""
+        status = call("check_branch", self.handle)
+        if status == EngineStatus.RULE_FAILED:
+            self._engine.raise_rule_error()
+        if status == EngineStatus.NEEDS_KEYS:
+            self.growth *= 4
+        self.has_failed = status in (EngineStatus.ENDLESS_ROUTE, EngineStatus.NO_MEMORY)
+        return status != NONE
