@@ -1,8 +1,7 @@
 """Connection to a Dask cluster, given the address of its scheduler, for simulating chunks.
 
-By default Dask silently reruns a lost worker's tasks on another worker. Here a lost worker stops the run and
-the finished work is saved, as with local processes, because the cause (usually lack of memory) would kill the
-next worker too.
+Workers may come and go, and Dask reruns the tasks of a lost one. Because a task can reach a worker that this
+process has never seen, each task checks the versions where it runs.
 """
 
 from __future__ import annotations
@@ -13,13 +12,16 @@ import re
 import threading
 import time
 import warnings
-from collections.abc import Iterator, Mapping
-from concurrent.futures import Executor
-from typing import Any
+from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import Executor, Future
+from typing import Any, ParamSpec, TypeVar
 
 from journeysim.errors import InputError, Problem
 from journeysim.language import join_messages, lazy_format
 from journeysim.scenario import RESULTS
+
+P = ParamSpec("P")
+T = TypeVar("T")
 
 Client = Any
 """Stand-in for ``distributed.Client``, whose type annotations are incomplete."""
@@ -28,10 +30,10 @@ CONNECT_TIMEOUT_SECONDS = 5.0
 """The time allowed for the scheduler to respond and to have a worker."""
 
 POLL_INTERVAL_SECONDS = 1.0
-"""The interval between checks that all workers are still connected."""
+"""The interval between checks on the scheduler and its workers."""
 
 STALL_SECONDS = 10.0
-"""The run stops if a cluster with paused workers executes nothing for this long."""
+"""The run stops after this long without workers, or with paused workers and nothing being executed."""
 
 _PACKAGES = ("journeysim", "numpy", "polars", "scipy", "simpy", "holidays", "cloudpickle", "distributed")
 """The packages that affect the results or the serialisation of tasks and results."""
@@ -43,73 +45,103 @@ _MAX_LISTED_WORKERS = 5
 
 
 class WorkersLostError(Exception):
-    """Raised when a cluster loses a worker or its scheduler. The message says which."""
+    """Raised when a cluster cannot finish the work. The message says why."""
+
+
+class _ClusterExecutor(Executor):
+    """An executor whose calls fail on any worker with other versions than this process."""
+
+    def __init__(self, client: Client) -> None:
+        self._client, self._versions = client, _read_own_versions()
+
+    def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
+        """Hand a call of ``fn`` to the scheduler."""
+        import asyncio
+
+        # Without pure=False, Dask would return the cached result of an identical call.
+        task = self._client.submit(_call_with_versions, self._versions, fn, *args, pure=False, **kwargs)
+
+        # Dask's own executor mistakes a result for an error if its worker is lost just after sending it.
+        async def fetch() -> T:
+            result: T = await task
+            return result
+
+        future = asyncio.run_coroutine_threadsafe(fetch(), self._client.loop.asyncio_loop)
+        future.add_done_callback(lambda _: task.release())
+        return future
 
 
 class Cluster:
-    """A connected Dask cluster with matching package versions, monitored for lost workers.
+    """A connected Dask cluster with matching package versions, monitored for its ability to work.
 
     Parameters
     ----------
     address : the scheduler's address.
     client : a client connected to the scheduler.
-    workers : the number of threads of each worker, by address. Workers that join later are not used.
+    workers : the number of threads of each worker that has joined so far, by address.
     """
 
     def __init__(self, address: str, client: Client, workers: Mapping[str, int]) -> None:
-        self._address, self._client, self._workers = address, client, dict(workers)
+        self._address, self._client = address, client
         self._last_checked = time.monotonic()
         self._stalled_since: float | None = None
-        self.threads = sum(self._workers.values())
-        # Without pure=False, Dask would return the cached result of an identical call.
-        self.executor: Executor = client.get_executor(pure=False, workers=list(self._workers))
+        self.threads = sum(workers.values())  # at the latest check
+        self.executor: Executor = _ClusterExecutor(client)
 
     def poll_workers(self) -> None:
-        """Check that all workers are still connected, at most about once a second.
+        """Count the workers' threads and check that the work can go on, at most about once a second.
 
         Raises
         ------
         WorkersLostError
-            A worker or the scheduler was lost, or the work is stalled on paused workers.
+            The scheduler was lost, no worker is left, or the work is stalled on paused workers.
         """
         if time.monotonic() < self._last_checked + POLL_INTERVAL_SECONDS:
             return
         self.check_workers()
 
     def check_workers(self) -> None:
-        """Check immediately that all workers are connected, and raise `WorkersLostError` if not."""
+        """Make the check of `poll_workers` immediately."""
         try:
             present = self._client.nthreads() if self._client.status == "running" else None
-            stalled = self._find_stalled_workers() if present else []
+            stalled = self._find_stalled_workers(present) if present else []
         except (OSError, RuntimeError):
             present = None
         if present is None:
             raise WorkersLostError(
                 lazy_format("the connection to the scheduler at {} was lost", self._address)
             )
-        gone = [worker for worker in self._workers if worker not in present]
-        if gone:
-            lost = lazy_format("worker {} was", gone[0])
-            if len(gone) > 1:
-                lost = lazy_format("workers {} were", ", ".join(gone))
-            raise WorkersLostError(lazy_format("{} lost (killed, out of memory or disconnected)", lost))
-        self._last_checked = time.monotonic()
-        if not stalled:
+        self.threads, self._last_checked = sum(present.values()), time.monotonic()
+        if present and not stalled:
             self._stalled_since = None
         elif self._stalled_since is None:
             self._stalled_since = self._last_checked
         elif self._last_checked - self._stalled_since >= STALL_SECONDS:
-            raise WorkersLostError(_describe_paused(stalled))
+            none_left = lazy_format("the cluster has no workers left")
+            raise WorkersLostError(_describe_paused(stalled) if stalled else none_left)
 
-    def _find_stalled_workers(self) -> list[str]:
+    def explain_failure(self, error: Exception) -> None:
+        """Raise `WorkersLostError` or `InputError` if the cluster has caused the error of a task."""
+        from distributed import KilledWorker
+
+        self.check_workers()
+        _check_versions(self._client)  # a newcomer may be unable even to load the task
+        if isinstance(error, KilledWorker):
+            problem = "the same task keeps killing workers, which may need a higher --memory-limit"
+            raise WorkersLostError(lazy_format(problem)) from error
+
+    def _find_stalled_workers(self, workers: Mapping[str, int]) -> list[str]:
         """Return the workers that Dask has paused for lack of memory, but only if no task is running.
 
         Dask pauses a worker at 80% of its memory limit and keeps listing it. A paused worker still finishes
         its current task, which may free enough memory for it to resume.
         """
         running = self._client.sync(self._client.scheduler.ncores_running)
-        paused = [worker for worker in self._workers if worker not in running]
-        return paused if paused and not self._client.call_stack() else []
+        paused = [worker for worker in workers if worker not in running]
+        try:
+            return paused if paused and not self._client.call_stack() else []
+        except OSError:  # a worker has just left
+            return []
 
 
 @contextlib.contextmanager
@@ -154,6 +186,23 @@ def get_results_version() -> int:
     This is the constant `RESULTS` of the calling process, which can be a cluster worker.
     """
     return RESULTS
+
+
+def _read_own_versions() -> dict[str, str | None]:
+    from distributed.versions import get_versions
+
+    return _select_relevant_versions(get_versions(_PACKAGES)) | {"RESULTS": str(RESULTS)}
+
+
+def _call_with_versions(
+    expected: Mapping[str, str | None], function: Callable[..., T], /, *args: Any, **kwargs: Any
+) -> T:
+    """Call a function on a worker, or raise `InputError` if its versions could give different results."""
+    from distributed import get_worker
+
+    if other := _describe_version_differences(_read_own_versions(), expected):
+        raise _make_version_error([lazy_format("worker {}: {}", get_worker().address, other)])
+    return function(*args, **kwargs)
 
 
 def _connect_client(address: str) -> Client:
@@ -249,23 +298,28 @@ def _check_versions(client: Client) -> None:
         differences.append(lazy_format("the scheduler: {}", other))
     for worker, versions in sorted(machines["workers"].items()):
         other = _describe_version_differences(_select_relevant_versions(versions), ours)
-        if not other and results.get(worker) != RESULTS:
-            number = results.get(worker)
+        number = results.get(worker)
+        has_left = number is None or isinstance(number, OSError)
+        if not (other or has_left) and number != RESULTS:
             theirs = number if isinstance(number, int) else lazy_format("unknown")
             other = lazy_format("{} {} there, {} here", "RESULTS", theirs, RESULTS)
         if other:
             differences.append(lazy_format("worker {}: {}", worker, other))
     if differences:
-        rest = len(differences) - _MAX_LISTED_WORKERS
-        more = [lazy_format("and {} more", rest)] if rest > 0 else []
-        raise InputError(
-            _make_cluster_problem(
-                "all machines must have the same package versions",
-                text,
-                "install matching versions there, then restart the worker or scheduler",
-            )
-            for text in [*differences[:_MAX_LISTED_WORKERS], *more]
+        raise _make_version_error(differences)
+
+
+def _make_version_error(differences: list[str]) -> InputError:
+    rest = len(differences) - _MAX_LISTED_WORKERS
+    more = [lazy_format("and {} more", rest)] if rest > 0 else []
+    return InputError(
+        _make_cluster_problem(
+            "all machines must have the same package versions",
+            text,
+            "install matching versions there, then restart the worker or scheduler",
         )
+        for text in [*differences[:_MAX_LISTED_WORKERS], *more]
+    )
 
 
 def _select_relevant_versions(versions: Any) -> dict[str, str | None]:

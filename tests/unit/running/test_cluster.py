@@ -96,6 +96,12 @@ def test_results_version_is_checked_when_packages_match() -> None:
     ]
 
 
+def test_a_worker_that_leaves_during_the_check_is_no_mismatch() -> None:
+    workers = {"tcp://a:1": HERE, "tcp://b:1": HERE | {"numpy": "2.0"}}
+    found = version_mismatches(Versions(workers, results={"tcp://a:1": OSError("closed")}))
+    assert found == ["worker tcp://b:1: numpy 2.0 there, 1.0 here"]
+
+
 def test_long_list_of_mismatched_workers_is_truncated() -> None:
     lines = version_mismatches(Versions({f"tcp://a:{port}": HERE | {"numpy": "2.0"} for port in range(8)}))
     assert len(lines) == 6
@@ -129,12 +135,10 @@ class FakeCluster:
 
     def poll_workers(self) -> None:
         if self.done >= self.lose_after:
-            raise cluster.WorkersLostError("worker tcp://a:1 was lost")
+            raise cluster.WorkersLostError("no workers left")
         future, (fn, args) = self.executor.held.pop(0)
         future.set_result(fn(*args))
         self.done += 1
-
-    def check_workers(self) -> None: ...
 
 
 @pytest.fixture
@@ -153,9 +157,19 @@ def test_at_most_two_chunks_per_thread_are_pending(fake, scenario, jobs, most) -
     assert sum(chunk.count for chunk in fake.executor.chunks) == 12
 
 
-def test_lost_worker_stops_the_run_and_finished_chunks_are_saved(fake, scenario, tmp_path) -> None:
+@pytest.mark.parametrize(("before", "after", "most"), [(1, 4, 8), (1, 0, 2)])
+def test_pending_chunks_follow_the_size_of_the_cluster(fake, scenario, before, after, most) -> None:
+    def resize(done: int, _total: int) -> None:
+        fake.threads = after if done else before
+
+    journeysim.run(scenario, replications=12, progress=resize)
+    assert fake.executor.most == most
+    assert sum(chunk.count for chunk in fake.executor.chunks) == 12
+
+
+def test_empty_cluster_stops_the_run_and_finished_chunks_are_saved(fake, scenario, tmp_path) -> None:
     fake.lose_after = 4
-    with pytest.raises(StoppedEarly, match="worker tcp://a:1 was lost; the finished replications are saved"):
+    with pytest.raises(StoppedEarly, match="no workers left; the finished replications are saved"):
         journeysim.run(scenario, replications=12, out=tmp_path)
     assert len(list(tmp_path.rglob("metrics-*.parquet"))) == 4
     assert all(future.cancelled() for future, _ in fake.executor.held)
