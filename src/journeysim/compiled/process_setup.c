@@ -38,6 +38,15 @@ __attribute__((constructor)) static void configure_allocator(void) {
 }
 #endif
 
+/* Returns the retained memory to the system. */
+EXPORT void release_memory(int64_t kept_bytes) {
+#ifdef __GLIBC__
+    malloc_trim((size_t)kept_bytes);
+#else
+    (void)kept_bytes;
+#endif
+}
+
 /* The message to print if a library aborts for lack of memory, which Python code cannot catch. */
 static char abort_message[4096];
 static size_t length;

@@ -204,8 +204,15 @@ class DayPlan:
 
     def sum_paid_ticks(self, index: int) -> int:
         """Return a staff group's paid time in ticks, with absence but without overtime."""
-        outside = sum(each.paid_ticks for each in self.outside_rosters if each.group == index)
-        return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index] + outside
+        return self._paid_ticks[index]
+
+    @cached_property
+    def _paid_ticks(self) -> list[int]:
+        parts = zip(self.paid_rosters, self.absent_ticks, strict=True)
+        ticks = [roster.sum_server_ticks(self.closes) + absent for roster, absent in parts]
+        for each in self.outside_rosters:
+            ticks[each.group] += each.paid_ticks
+        return ticks
 
     def is_open(self, tick: IntArray) -> BoolArray:
         """Return whether the branch is open at each of the given times, which are in ticks."""
@@ -565,7 +572,7 @@ def compute_daily_staff_cost(journey: Journey, day: date) -> dict[str, float]:
     if plan is None:
         return {}
     return {
-        name: group.cost_per_hour * plan.sum_paid_ticks(index) / to_ticks(60)
+        name: group.cost_per_hour * plan.sum_paid_ticks(index) / (60 * TICKS_PER_MINUTE)
         for index, (name, group) in enumerate(journey.staff.items())
     }
 

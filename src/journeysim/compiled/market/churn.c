@@ -102,6 +102,8 @@ VECTORISED void compute_block_hazards(
     prefetch_block(in.tenure + begin, size);
     prefetch_block(in.segment + begin, size);
     compute_block_pull(pull, weight, banks, in.bank, begin, size);
+    for (int64_t bank = 0; bank < banks->banks && begin + 2 * BLOCK <= banks->people; bank++)
+        prefetch_block(banks->reputation + bank * banks->people + begin + BLOCK, BLOCK);
     look_up_banks(pull, reputation, factor, hazard_inputs, banks, begin, size);
     for (int64_t i = 0; i < size; i++) {
         int has_alternative = pull[i] > -INFINITY; /* there is a bank to switch to */

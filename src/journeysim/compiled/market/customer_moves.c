@@ -79,12 +79,11 @@ static void attribute_burdens(Probabilities *p, const double *burdens, int64_t p
     }
 }
 
-/* Sets a bank's weights for switchers, blending in the experience of the few who were its customers before. */
+/* Corrects a bank's weights for switchers, blending in the experience of the few who were its customers before. */
 static void weigh_experience(Probabilities *p, const BankAttraction *banks, const double *experience, int64_t bank) {
     const int64_t first = bank * banks->people + p->begin, size = p->size;
     int64_t index[BLOCK], count = 0;
     Row opinion, corrected;
-    memcpy(p->as_leaver[bank], p->weight[bank], sizeof(Row));
     for (int64_t i = 0; i < size; i++) {
         index[count] = i;
         count += !isnan(experience[first + i]);
@@ -120,6 +119,7 @@ static void compute_choices(
         as_newcomer[i] = reach * (count + 1) * origin_stride + people->segment[p->begin + i] * count;
         as_leaver[i] = as_newcomer[i] + (people->bank[p->begin + i] + 1) * origin_stride;
     }
+    memcpy(p->as_leaver, p->weight, (size_t)count * sizeof(Row));
     for (int64_t bank = 0; bank < count; bank++) weigh_experience(p, banks, in->experience, bank);
     memcpy(p->as_newcomer, p->weight, (size_t)count * sizeof(Row));
     normalise_weights(p->as_leaver, in, as_leaver, count, size);
@@ -183,11 +183,11 @@ static void add_expected_moves(
         cell[i] = (current_bank[i] + out->is_retained[p->begin + i] * banks) * segments + people->segment[p->begin + i];
         ours[count] = i;
         count += current_bank[i] == OURS;
-        out->size[cell[i]] += 1.0;
     }
     for (int64_t i = 0; i < size; i++) {
         double *restrict cell_sums = out->to_bank + cell[i] * banks;
         const double switches = p->switches[i], is_replaced = p->is_replaced[i];
+        out->size[cell[i]] += 1.0;
         for (int64_t bank = 0; bank < banks; bank++)
             cell_sums[bank] += switches * p->as_leaver[bank][i] + is_replaced * p->as_newcomer[bank][i];
     }

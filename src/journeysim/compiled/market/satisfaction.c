@@ -104,7 +104,8 @@ EXPORT int64_t update_reputation(
     }
     const double weights[] = {weak_weight, strong_weight};
     for (int64_t i = 0; i < exposures; i++) {
-        int64_t cell = bank[i] * people + recipient[i];
+        int64_t cell = bank[i] * people + recipient[i], ahead = i + 16 < exposures ? i + 16 : i;
+        __builtin_prefetch(&number[bank[ahead] * people + recipient[ahead]], 1);
         int32_t is_new = !number[cell];
         sums += is_new;
         number[cell] += is_new * (int32_t)sums; /* avoids an unpredictable branch */

@@ -163,6 +163,7 @@ static int64_t relay_story(
                 continue;
             }
             int64_t next = (edge | 15) + 1 < end ? (edge | 15) + 1 : end;
+            __builtin_prefetch(&in->tie[edge]);
             draws.word[2][size] = (uint64_t)edge / 16;
             ranges[size++] = (EdgeRange){edge, next, head - 1};
             edge = next;
@@ -193,6 +194,9 @@ EXPORT int64_t relay_stories(
     uint64_t *informed = allocate_bitset(in->people);
     if (!informed) return -1;
     for (int64_t reached = 0; story < in->stories; story++) {
+        /* The recipients are scattered in memory, so those of the next story are prefetched. */
+        for (int64_t j = in->begin[story + 1]; story + 1 < in->stories && j < in->begin[story + 2]; j++)
+            __builtin_prefetch(&in->first[audience[j]]);
         int64_t added = relay_story(
             in, story, audience + in->begin[story], threshold, informed, recipient + reached, strong + reached,
             parent + reached, capacity - reached);
