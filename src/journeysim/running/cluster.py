@@ -8,13 +8,18 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import pickle
 import re
 import threading
 import time
 import warnings
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Executor, Future
+from dataclasses import dataclass
+from functools import partial
 from typing import Any, ParamSpec, TypeVar
+
+import cloudpickle
 
 from journeysim.errors import InputError, Problem
 from journeysim.language import join_messages, lazy_format
@@ -48,6 +53,20 @@ class WorkersLostError(Exception):
     """Raised when a cluster cannot finish the work. The message says why."""
 
 
+@dataclass(frozen=True)
+class _CheckedCall:
+    """A call that takes place when it is unpickled.
+
+    A worker shuts down if it cannot load a task. This way, one without our code reports an error instead.
+    """
+
+    versions: Mapping[str, str | None]
+    function: Callable[[], object]
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _call_with_versions, (self.versions, self.function)
+
+
 class _ClusterExecutor(Executor):
     """An executor whose calls fail on any worker with other versions than this process."""
 
@@ -58,8 +77,9 @@ class _ClusterExecutor(Executor):
         """Hand a call of ``fn`` to the scheduler."""
         import asyncio
 
+        call = cloudpickle.dumps(_CheckedCall(self._versions, partial(fn, *args, **kwargs)))
         # Without pure=False, Dask would return the cached result of an identical call.
-        task = self._client.submit(_call_with_versions, self._versions, fn, *args, pure=False, **kwargs)
+        task = self._client.submit(pickle.loads, call, pure=False)
 
         # Dask's own executor mistakes a result for an error if its worker is lost just after sending it.
         async def fetch() -> T:
@@ -194,15 +214,13 @@ def _read_own_versions() -> dict[str, str | None]:
     return _select_relevant_versions(get_versions(_PACKAGES)) | {"RESULTS": str(RESULTS)}
 
 
-def _call_with_versions(
-    expected: Mapping[str, str | None], function: Callable[..., T], /, *args: Any, **kwargs: Any
-) -> T:
+def _call_with_versions(expected: Mapping[str, str | None], function: Callable[[], T]) -> T:
     """Call a function on a worker, or raise `InputError` if its versions could give different results."""
     from distributed import get_worker
 
     if other := _describe_version_differences(_read_own_versions(), expected):
         raise _make_version_error([lazy_format("worker {}: {}", get_worker().address, other)])
-    return function(*args, **kwargs)
+    return function()
 
 
 def _connect_client(address: str) -> Client:
