@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from journeysim.branch.demand.finite_source import iter_realised_visits
 from journeysim.branch.engines import simpy_engine
 from journeysim.branch.engines.custom_processes import AttachedProcesses
 from journeysim.branch.engines.custom_rules import OwnRules
@@ -29,6 +28,7 @@ class DayEngine(NamedTuple):
     """Simulates whole days, and holds what a scheduler needs to open a live day."""
 
     simulate_visits: Engine  # applies the rules, but not the processes
+    iter_realised: Callable[..., Iterable[tuple[Draws, StepArrays]]]  # see `iter_realised_visits`
     is_compiled: bool  # whether whole days are simulated in C
     rules: OwnRules | None
     processes: AttachedProcesses
@@ -47,5 +47,5 @@ class DayEngine(NamedTuple):
             )
         else:
             steps, records = self.simulate_visits(draws.plan, draws), None
-        ((draws, steps),) = iter_realised_visits([(days, draws)], [steps])
+        ((draws, steps),) = self.iter_realised([(days, draws)], [steps])
         return EngineDay(draws, steps, records)
