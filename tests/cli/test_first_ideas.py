@@ -19,9 +19,10 @@ def busy_map(cli):
 def test_bare_map_gets_two_suggested_options(cli, busy_map):
     shown = cli("run", busy_map, "--replications", "4", "--report", "--lang", "en").stdout
     assert "Small branch\nThe worst hour is from 10:00 to 11:00: " in shown
-    assert re.search(r"\nOne more of the tellers from (09:00 to 11|09:30 to 11|10:00 to 12):\d0\s", shown)
-    assert "\nOne more of the tellers all day " in shown
-    assert "scenario" not in shown.partition("Next steps ")[0]
+    verdict = " ".join(shown.split("\n\n")[1].split())
+    assert re.search(r'"One more of the tellers from (09:00 to 11|09:30 to 11|10:00 to 12):\d0"', verdict)
+    assert '"One more of the tellers all day"' in verdict
+    assert "scenario" not in shown
     (folder,) = (cli.folder / "runs").iterdir()
     page = (folder / "report.html").read_text(encoding="utf-8")
     assert "The worst hour is from" in page
@@ -32,7 +33,9 @@ def test_bare_map_gets_two_suggested_options(cli, busy_map):
     ]
     assert cli("report", str(folder)).returncode == 0
     assert "One more of the tellers all day" in (folder / "report.html").read_text(encoding="utf-8")
-    assert "One more of the tellers all day" in cli("run", str(folder), "--lang", "en").stdout
+    assert "One more of the tellers all day" in " ".join(
+        cli("run", str(folder), "--lang", "en").stdout.split()
+    )
 
 
 def test_json_output_has_no_suggested_options(cli, busy_map):

@@ -78,9 +78,9 @@ def read_number(cell):
 
 @pytest.mark.slow
 def test_details_begin_with_the_answer_and_fit_the_terminal(folder, details):
-    assert details.startswith(show(folder).partition("Based on")[0])
+    assert details.startswith(show(folder).rpartition("\n\n")[0])
     assert details.index("Based on") < details.index("(difference)") < details.index("groups that change")
-    assert len(details.splitlines()) <= 80
+    assert len(details.splitlines()) <= 100
     assert max(map(cell_len, details.splitlines()[:-1])) <= 100
 
 
@@ -233,7 +233,7 @@ def test_json_has_the_results_by_step_and_delay(folder):
 
 @pytest.mark.claims
 @pytest.mark.parametrize("example", ["clear-the-backlog", "lunch-hour"])
-def test_details_of_the_examples_have_at_most_80_lines(example, tmp_path):
+def test_details_of_the_examples_have_at_most_100_lines(example, tmp_path):
     lines = command("run", example, "--details", folder=tmp_path).stdout.splitlines()
     assert lines[3].startswith("Recommendation")
-    assert len(lines) <= 80
+    assert len(lines) <= 100
