@@ -249,3 +249,19 @@ def test_money_is_rounded_to_its_precision(exact, rounded):
 
 def test_notes_name_only_known_kinds():
     assert {*notes.UNSOUND, *notes.REVERSING, *notes.UNSEEN} <= {*TEMPLATES, *COMPOSERS}
+
+
+def test_keeping_the_baseline_is_never_explained_by_good_news_alone():
+    first, second = (f"segment/{name}/wait_mean_min" for name in ("firms", "families"))
+    for rise, reason in ((0.3, '"families" rises from 3.0 to 3.3'), (0, "the overall gain is small")):
+        changes = {"Today": {first: (3, 0), second: (3, 0)}, "Plan": {first: (1, 0), second: (3 + rise, 0)}}
+        assert re.match(
+            f"Keep .*, but .*{reason}", read_verdict(make_run("  Today: {}\n  Plan: {}\n", changes))
+        )
+
+
+def test_cases_that_leave_with_their_customers_do_not_hide_the_npv():
+    usual = {"successes_per_day": (20, 0), "success_fraction": (0.5, 0), "value_per_day": (0, 0)}
+    dearer = {"successes_per_day": (19.8, 0), "customers_end": (-240, 1), "worth_3_years": (3e5, 10)}
+    run = make_run("  Today: {}\n  Plan: {}\n", {"Today": usual, "Plan": usual | dearer}, months=12)
+    assert read_table(run)["3-year NPV, CNY"][1] == "+300,000"

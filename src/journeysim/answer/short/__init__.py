@@ -7,4 +7,5 @@ and the chain picture all show this answer, and none of them selects or rounds f
 - ``ranking``: the options and rows that are shown, and those that the verdict quotes.
 - ``accounts``: what each option costs and earns.
 - ``table``, ``verdict`` and ``notes``: the parts in words. ``answer``: the whole. ``layout``: its plain text.
+- ``variants``: the same for a scenario with variants.
 """

@@ -134,6 +134,7 @@ successes_per_day:
   unit: number
   better: 1
   scopes: [all]
+  base: customers_end
   label: {en: "successful cases a day", zh: "每天成交数"}
   subject: {en: "the daily number of successful cases", zh: "每天成交数"}
 good_visits_fraction:

@@ -134,7 +134,9 @@ class Ranking:
         elif card.exclusions.get(self.subject) is Exclusion.LOSES_SUCCESSES:
             metric = card.find_success_losses(self.result)[0].key.metric
         rows = [row for row in self.rows.values() if row.key.metric == metric]
-        return sorted(rows, key=lambda row: (-self._score(row, self.subject), not row.key.of_all))[:1]
+        return sorted(
+            rows, key=lambda row: (-max(self._score(row, self.subject), _MIN_SCORE), not row.key.of_all)
+        )[:1]
 
     @cached_property
     def quoted(self) -> list[Row]:
@@ -160,8 +162,9 @@ class Ranking:
 
     def _offsets(self, row: Row, cause: Row) -> bool:
         """Return whether an opposite change belongs in the verdict, and not only in the table."""
-        if self.decision.verdict is Verdict.TRADE_OFF:
-            return True
+        verdict = self.decision.verdict
+        if verdict is Verdict.TRADE_OFF or (verdict is Verdict.KEEP and cause.judge(self.subject) > 0):
+            return True  # the drawback is why the gain is not enough
         # The whole already includes its parts.
         is_included = cause.key.of_all and row.key.metric == cause.key.metric
         return row.get_score(self.subject) >= (1.0 if is_included else _LARGE) * cause.get_score(self.subject)

@@ -172,6 +172,10 @@ def _draft_changes(ranking: Ranking) -> Iterator[list[_Clause]]:
             if is_between and (sign := stories.judge(subject)) == clauses[0].sign == clauses[1].sign:
                 text = _("fewer bad stories spread") if sign > 0 else _("more bad stories spread")
                 yield [clauses[0], _Clause(sign, text), clauses[1]]
+    # Good news alone would not explain why the baseline stays.
+    is_kept = ranking.decision.verdict is Verdict.KEEP and not ranking.months
+    if is_kept and clauses and min(clauses).sign > 0 and not ranking.card.list_gains(ranking.result):
+        yield [clauses[0], _Clause(-1, _("the overall gain is small"))]
     yield from (clauses, clauses[:1])
 
 

@@ -6,6 +6,8 @@ import sys
 from pathlib import Path
 
 from journeysim.answer import VariantComparison
+from journeysim.answer.short.layout import MAX_LINES, lay_out_answer
+from journeysim.answer.short.variants import build_variant_answer
 from journeysim.cli.texts.answer import (
     capitalise_lines,
     compute_label_indent,
@@ -23,6 +25,8 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
 
     The text consists of a conclusion and a table, followed by whatever is requested for each variant.
     """
+    if not (request.has_details or request.names) and len(comparison.scenario.options) > 1:
+        return _format_short_answer(comparison, width)
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
     more = [] if request.has_details else [_("full results of each variant: add --details")]
     if comparison.folder is not None:
@@ -50,3 +54,15 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
     runs = list(comparison.runs.values())
     answers = [format_answer(run, width, in_full=True) for run in runs] if request.has_details else []
     return request.format_variants(runs, text, answers)
+
+
+def _format_short_answer(comparison: VariantComparison, width: int) -> str:
+    answer = build_variant_answer(
+        comparison.runs, comparison.write_answer(), agrees=comparison.verdict == "same"
+    )
+    title = format_title(comparison.name, comparison.description, width)
+    commands = [] if comparison.folder is None else capitalise_lines([format_report_hint(comparison.folder)])
+    room = MAX_LINES - len(title) - 1 - len(commands)
+    return "\n".join(
+        [*title, "", *lay_out_answer(answer, _("add --table variants or --details"), width, room), *commands]
+    )
