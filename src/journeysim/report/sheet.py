@@ -5,6 +5,7 @@ The style is minimal, works in greyscale, and supports any script for which a fo
 
 from __future__ import annotations
 
+import base64
 import io
 import unicodedata
 import warnings
@@ -102,6 +103,13 @@ def quiet_style() -> Iterator[None]:
         # `describe_missing_fonts` reports missing glyphs once and says which font to install.
         warnings.filterwarnings("ignore", "Glyph")
         yield
+
+
+def encode_svg(figure: Figure) -> str:
+    """Convert a figure to an SVG data URI, leaving out the date so that output is reproducible."""
+    buffer = io.BytesIO()
+    figure.savefig(buffer, format="svg", metadata={"Date": None, "Creator": None})
+    return f"data:image/svg+xml;base64,{base64.b64encode(buffer.getvalue()).decode('ascii')}"
 
 
 def make_line_styles(count: int) -> list[dict[str, Any]]:

@@ -72,6 +72,11 @@ class Lesson:
     animation: Mapping[str, Any] | None = field(default=None, repr=False)
 
     @property
+    def is_generated(self) -> bool:
+        """Whether the lesson was generated from a scenario, rather than written by somebody."""
+        return not self.document.data
+
+    @property
     def today(self) -> Option:
         """The unchanged branch, which a training lesson shows on the left of the page."""
         return self.day.options[0]

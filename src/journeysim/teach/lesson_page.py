@@ -32,6 +32,7 @@ from journeysim.teach.lesson_numbers import (
 from journeysim.teach.lunch import LunchGame, UnplayableGameError
 from journeysim.teach.playback import PlaybackCase, PlaybackDay, choose_followed_customer, pack_days
 from journeysim.teach.progress import ProgressFactory, ignore_progress
+from journeysim.teach.summary_screen import build_summary_data
 from journeysim.teach.year_projection import YearProjection, project_years
 from journeysim.teach.year_screen import build_year_data
 
@@ -119,6 +120,8 @@ class LessonPage:
             "exact": _(lesson.today.behaviour.behaviour) if is_exact else "",
             "pack": simulated.pack,  # index of the pack with the lesson's days, one per side
         }
+        if year and year.chain and lesson.name == self.lessons[-1].name:
+            shown["chain"] = build_summary_data(year.chain)
         if lesson.animation is not None:
             own = {"animation": lesson.animation, "typical": lesson.animation["headline"], "followed": True}
             return {**shown, "page": "journey", **own}

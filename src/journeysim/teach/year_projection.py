@@ -26,6 +26,7 @@ from journeysim.running import Progress
 from journeysim.scenario import Scenario, compute_run_id
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
 from journeysim.teach.progress import ProgressFactory, ignore_progress
+from journeysim.teach.summary_screen import is_reworded, record_chain
 
 SAVED_YEARS_FILE = Path("data") / "years.json"
 """The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
@@ -55,6 +56,8 @@ class YearProjection:
     percentiles: Sequence[float] = ()
     # bad stories ``told`` and ``heard`` in a year, for the left and right branch; only in generated lessons
     stories: Mapping[str, Sequence[int]] = field(default_factory=dict)
+    # the whole scenario's chain, from `record_chain`; only in generated lessons
+    chain: Mapping[str, Any] = field(default_factory=dict)
 
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
         """Return how much a change to a branch shifts a metric on average, or None if not significant."""
@@ -88,9 +91,9 @@ def project_years(
     for lesson, year_id in zip(lessons, ids, strict=True):
         if not year_id:
             continue
-        try:
-            years[year_id] = YearProjection(**load_saved_year(lesson, year_id))
-        except TypeError:  # not saved, or saved with other fields
+        if saved := _load_projection(lesson, year_id):
+            years[year_id] = saved
+        else:
             batches[_compute_batch_id(lesson)].setdefault(year_id, lesson)
     for batch in batches.values():
         scenario, sides = _merge_years(list(batch.values()))
@@ -100,12 +103,24 @@ def project_years(
             else scenario.baseline_option.journey.name
         )
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
+        chain = record_chain(result) if all(each.is_generated for each in batch.values()) else {}
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
-            years[year_id] = _summarise_year(result, left, right, year_id)
+            year = _summarise_year(result, left, right, year_id)
             if lesson.folder is None:
-                years[year_id] = replace(years[year_id], stories=_count_stories(result, (left, right)))
-            save_year(lesson, asdict(years[year_id]))
+                year = replace(year, stories=_count_stories(result, (left, right)), chain=chain)
+            years[year_id] = year
+            save_year(lesson, {key: value for key, value in asdict(year).items() if value != {}})
     return [years.get(year_id) for year_id in ids]
+
+
+def _load_projection(lesson: Lesson, year_id: str) -> YearProjection | None:
+    """Return a lesson's saved year, or None if it must be simulated."""
+    assert lesson.year is not None
+    try:
+        year = YearProjection(**load_saved_year(lesson, year_id))
+    except TypeError:  # not saved, or saved with other fields
+        return None
+    return None if is_reworded(year.chain, lesson.year) else year
 
 
 def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:

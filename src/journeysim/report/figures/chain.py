@@ -18,11 +18,11 @@ from matplotlib.textpath import text_to_path
 from journeysim.answer import CUSTOMERS, NPV, format_range_heading, format_signed
 from journeysim.answer.short.measures import BY_WORD_OF_MOUTH, RETENTION
 from journeysim.answer.short.table import NPV_RANGE, AnswerRow
-from journeysim.language import _, join_sentences, translate_name
+from journeysim.language import _, translate_name
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.caller_axes import AxesLike, parse_target_axes
 from journeysim.report.figures.chain_content import ChainContent
-from journeysim.report.sheet import quiet_style, wrap_lines
+from journeysim.report.sheet import encode_svg, quiet_style, wrap_lines
 from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _SOFT, _PALE = "#5c6874", "#e9edf1"
@@ -101,17 +101,23 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
     return figure
 
 
+def encode_chain(content: ChainContent) -> str:
+    """Return the chain as a data URI, for a page that gives the verdict and the footer itself."""
+    with quiet_style():
+        return encode_svg(draw_chain(content, has_title=False))
+
+
 def _draw_title(sheet: _Sheet, content: ChainContent) -> None:
-    width, answer = _WIDTH - 2 * _MARGIN, content.answer
+    width = _WIDTH - 2 * _MARGIN
     sheet.write(
-        _MARGIN, _TITLE, answer.verdict[0], 25, width, lines=2, ha="left", color=OPTION_COLOUR, weight="bold"
+        _MARGIN, _TITLE, content.title, 25, width, lines=2, ha="left", color=OPTION_COLOUR, weight="bold"
     )
-    sheet.write(_MARGIN, _FOOTER, join_sentences(answer.footer), 13, width, lines=2, ha="left")
+    sheet.write(_MARGIN, _FOOTER, content.footer, 13, width, lines=2, ha="left")
 
 
 def _draw_legend(sheet: _Sheet, content: ChainContent) -> None:
     x = _MARGIN
-    for name, colour in ((content.answer.baseline, BASELINE_COLOUR), (content.option, OPTION_COLOUR)):
+    for name, colour in ((content.baseline, BASELINE_COLOUR), (content.option, OPTION_COLOUR)):
         sheet.axes.bar(x + 0.13, 0.26, 0.26, _LEGEND - 0.12, color=colour)
         x += (
             sheet.write(x + 0.38, _LEGEND, translate_name(name), 17, 6.8, ha="left", color=OPTION_COLOUR)
@@ -133,7 +139,7 @@ def _draw_bars(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float
     _draw_banner(sheet, content, row, left, _BAR_LINK_WIDTH)
     middle, width = left + _BAR_LINK_WIDTH / 2, _BAR_LINK_WIDTH - 0.2
     sheet.write(middle, _CAPTION, row.label, 16, width, lines=3, va="top")
-    before, after = (row.cells[name] for name in (content.answer.baseline, content.option))
+    before, after = (row.cells[name] for name in (content.baseline, content.option))
     top = max(0.0, before.value, after.value) or 1.0
     for x, cell, colour, style in (
         (middle - 0.52, before, BASELINE_COLOUR, {}),
@@ -149,7 +155,7 @@ def _draw_bars(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float
 
 def _draw_customers(sheet: _Sheet, content: ChainContent, left: float, width: float) -> None:
     """Draw the retention rates, and the lead in customers, whose two levels would almost coincide."""
-    names, middle = (content.answer.baseline, content.option), left + width / 2
+    names, middle = (content.baseline, content.option), left + width / 2
     retention, customers = content.overall[RETENTION], content.overall[CUSTOMERS]
     tone = _draw_banner(sheet, content, customers, left, width)
     rates = " → ".join(retention.cells[name].text for name in names)
@@ -169,7 +175,7 @@ def _draw_lead(
     sheet: _Sheet, content: ChainContent, left: float, right: float, tone: Tone, total: float
 ) -> None:
     lead = content.lead
-    curves = np.array([lead.mean, lead.low, lead.high, lead.without_stories, 0 * lead.mean])
+    curves = np.array([lead.mean, lead.low, lead.high, lead.without_stories, np.zeros_like(lead.mean)])
     span = max(np.ptp(curves), _MIN_CUSTOMER_SCALE)
     mean, low, high, own, zero = _FLOOR + (curves - curves.min()) / span * (_CEILING - _FLOOR)
     x = np.linspace(left, right, mean.size)

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 import numpy as np
 import polars as pl
 
-from journeysim.answer import CUSTOMERS, GainDistribution, Run
+from journeysim.answer import CUSTOMERS, NPV, GainDistribution, Run
 from journeysim.answer.estimates.uncertainty import Spread
-from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
+from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.measures import (
     BAD_STORIES,
     BY_WORD_OF_MOUTH,
@@ -20,7 +20,7 @@ from journeysim.answer.short.measures import (
 )
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import AnswerRow
-from journeysim.language import _, gettext_noop
+from journeysim.language import _, gettext_noop, join_sentences, translate_name
 from journeysim.scenario import find_option_effect
 from journeysim.units import FloatArray
 
@@ -41,18 +41,23 @@ _NOT_SERVICE = frozenset({"market", "behaviour", "margin_per_year", "sales_facto
 class Lead:
     """An option's lead in customers over the baseline, by month from 0."""
 
-    mean: FloatArray
-    low: FloatArray
-    high: FloatArray
-    without_stories: FloatArray  # the mean without the part due to word of mouth
+    mean: list[float]
+    low: list[float]
+    high: list[float]
+    without_stories: list[float]  # the mean without the part due to word of mouth
     kept: int  # the lead at the end among the initial customers
 
 
 @dataclass(frozen=True)
 class ChainContent:
-    """The links from a wait to money, for the option that the verdict names."""
+    """The links from a wait to money, for the option that the verdict names.
 
-    answer: ShortAnswer
+    Lessons save it as JSON, so it holds only plain data.
+    """
+
+    title: str
+    footer: str
+    baseline: str
     option: str
     bars: tuple[AnswerRow, ...]  # the links before retention
     overall: dict[str, AnswerRow]  # the rows over all customers, by metric
@@ -65,6 +70,17 @@ class ChainContent:
         is_duration = row.key.metric in MEASURES and MEASURES[row.key.metric].unit == "days"
         better, worse = _HEADINGS.get(row.key.metric) or _HEADINGS["waiting" if is_duration else row.link]
         return _({"better": better, "worse": worse}.get(row.cells[self.option].judgement, LINKS[row.link]))
+
+    def describe(self) -> str:
+        """Return the picture's figures as its alternative text."""
+        names = (self.baseline, self.option)
+        ends = [self.overall[metric] for metric in (RETENTION, CUSTOMERS, NPV) if metric in self.overall]
+        texts = {_("From waits to retention"): [*map(translate_name, names)]}
+        texts |= {row.label: [row.cells[name].text for name in names] for row in (*self.bars, *ends)}
+        return _("; ").join(
+            _("{subject}: {text}").format(subject=label, text=" → ".join(filter(None, pair)))
+            for label, pair in texts.items()
+        )
 
 
 def has_chain(run: Run) -> bool:
@@ -92,10 +108,16 @@ def build_chain_content(run: Run) -> ChainContent:
     later = [
         overall[metric] for metric in (ranking.card.satisfaction_metric, BAD_STORIES) if metric in overall
     ]
-    npv = ranking.accounts[ranking.subject].npv
-    bars = (*(quoted or service)[:1], *later)
     return ChainContent(
-        answer, ranking.subject, bars, overall, _measure_lead(ranking), npv, run.scenario.replications
+        title=answer.verdict[0],
+        footer=join_sentences(answer.footer),
+        baseline=answer.baseline,
+        option=ranking.subject,
+        bars=(*(quoted or service)[:1], *later),
+        overall=overall,
+        lead=_measure_lead(ranking),
+        npv=ranking.accounts[ranking.subject].npv,
+        replications=run.scenario.replications,
     )
 
 
@@ -114,5 +136,6 @@ def _measure_lead(ranking: Ranking) -> Lead:
         for metric in ("customers", BY_WORD_OF_MOUTH, "retained")
     )
     ranges = [GainDistribution(month, sampling=run.scenario.parameter_sampling).range for month in whole.T]
-    low, high = np.array(ranges).T
-    return Lead(whole.mean(0), low, high, whole.mean(0) - heard.mean(0), round(float(kept[:, -1].mean())))
+    low, high = np.array(ranges).T.tolist()
+    mean, without_stories = whole.mean(0).tolist(), (whole - heard).mean(0).tolist()
+    return Lead(mean, low, high, without_stories, round(float(kept[:, -1].mean())))

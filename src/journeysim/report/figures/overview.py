@@ -22,13 +22,13 @@ from journeysim.report.figures.sweep import plot_sweep
 from journeysim.report.figures.visits import emotion_curve, outcome_flows
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
-    COLOURS,
     create_panels,
     get_interval_bounds,
     label_rows,
     open_figure,
     wrap_label,
 )
+from journeysim.tones import OPTION_COLOUR
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")
@@ -80,8 +80,8 @@ def _plot_levels(
             rows, label = overall.filter(metric=metric), build_metric_label(metric)
             places = [options.index(option) for option in rows["option"]]
             low, high = get_interval_bounds(rows)
-            axes.hlines(places, low * label.factor, high * label.factor, color=COLOURS[0], linewidth=1.8)
-            axes.plot(rows["mean"].to_numpy() * label.factor, places, "o", color=COLOURS[0])
+            axes.hlines(places, low * label.factor, high * label.factor, color=OPTION_COLOUR, linewidth=1.8)
+            axes.plot(rows["mean"].to_numpy() * label.factor, places, "o", color=OPTION_COLOUR)
             axes.set_xlabel(wrap_label(label.format_for_value(), 26))
             axes.locator_params(axis="x", nbins=3)
             label_rows(axes, [wrap_label(option, 26) for option in options])

@@ -26,12 +26,10 @@ from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.settings import name_setting
 from journeysim.language import _, capitalise, join_sentences, translate_name
-from journeysim.report.figures.chain import draw_chain
+from journeysim.report.figures.chain import encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
-from journeysim.report.html.journey_picture import encode_svg
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
 from journeysim.report.html.result_picture import ResultPicture, build_result_picture
-from journeysim.report.sheet import quiet_style
 from journeysim.roster.tables import WallRoster, build_wall_roster
 from journeysim.text_tables import DataTable, measure_display_width
 
@@ -59,6 +57,7 @@ class FirstPage:
     headline: str
     lead: tuple[str, ...]
     chain: str  # the chain picture as a data URI; empty if the run has none
+    chain_alt: str
     picture: ResultPicture | None  # compares the options; with a chain, it moves to a later page
     table: DataTable  # from `ShortAnswer.tabulate`
     options: tuple[OptionSummary, ...]  # the one that the verdict names first
@@ -86,13 +85,15 @@ def build_first_page(run: Run) -> FirstPage:
     shown = [*filter(None, map(card.get_result, answer.shown))]
     # An external event can dwarf the options that are open to choice.
     drawn = [option for option in shown if option in card.proposals] or shown
-    chain, metric = _render_chain(run), decision.metric or card.default_metric
+    chain = build_chain_content(run) if has_chain(run) else None
+    metric = decision.metric or card.default_metric
     is_compared = len(shown) > 1 or not chain
     return FirstPage(
         origin=" · ".join(dict.fromkeys(map(translate_name, (journey.name, run.scenario.name)))),
         headline=_compose_headline(run, decision.option),
         lead=lead,
-        chain=chain,
+        chain=encode_chain(chain) if chain else "",
+        chain_alt=chain.describe() if chain else "",
         picture=build_result_picture(card, answer.rows, [card.baseline, *drawn], metric)
         if is_compared
         else None,
@@ -103,11 +104,6 @@ def build_first_page(run: Run) -> FirstPage:
         remarks=remarks,
         lines=answer.lines,
     )
-
-
-def _render_chain(run: Run) -> str:
-    with quiet_style():
-        return encode_svg(draw_chain(build_chain_content(run), has_title=False)) if has_chain(run) else ""
 
 
 def _select_findings(sentences: Iterable[str]) -> tuple[str, ...]:

@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import base64
-import io
 from dataclasses import dataclass
-
-from matplotlib.figure import Figure
 
 from journeysim.answer import Run, recommend_option
 from journeysim.errors import InputError
@@ -15,6 +11,7 @@ from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
+from journeysim.report.sheet import encode_svg
 from journeysim.text_tables import DataTable
 
 
@@ -90,10 +87,3 @@ def _tabulate_steps(content: SlideContent) -> DataTable:
     )
     head = (_("step"), _("time"), _("dissatisfied"), _("lost, of 100"))
     return DataTable(content.context, head, rows, (capitalise(content.money),) if content.money else ())
-
-
-def encode_svg(figure: Figure) -> str:
-    """Convert a figure to an SVG data URI, leaving out the date so that output is reproducible."""
-    buffer = io.BytesIO()
-    figure.savefig(buffer, format="svg", metadata={"Date": None, "Creator": None})
-    return f"data:image/svg+xml;base64,{base64.b64encode(buffer.getvalue()).decode('ascii')}"

@@ -121,14 +121,16 @@ function openMenu() {
     item.append(button);
     list.append(item);
   };
+  const closing = {
+    street: "What each lesson costs in customers",
+    chain: "From waits to retention",
+    later: "A week later",
+  };
   for (const other of listLessons(lesson.language))
-    addItem(other.lesson, other === lesson && !["street", "later"].includes(state.step), () => openLesson(other.key));
-  const last = listLessons(lesson.language).at(-1).key;
-  if (listSummaryRows().length)
-    addItem(translate("What each lesson costs in customers"), state.step === "street", () =>
-      openLesson(last, "street"),
-    );
-  addItem(translate("A week later"), state.step === "later", () => openLesson(last, "later"));
+    addItem(other.lesson, other === lesson && !(state.step in closing), () => openLesson(other.key));
+  const last = listLessons(lesson.language).at(-1);
+  for (const step of listSteps(last).filter((each) => each in closing))
+    addItem(translate(closing[step]), state.step === step, () => openLesson(last.key, step));
   const keys = createElement("p", "keys", translate(KEY_HELP).replaceAll(" · ", "\n"));
   $("#menu").replaceChildren(createElement("h2", "", translate("Lessons")), list, keys);
   // Only journeysim's own server has the what-if page.

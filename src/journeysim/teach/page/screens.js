@@ -175,6 +175,13 @@ const SCREENS = {
       setText($("#legend"), formatFigureLegend());
     },
   },
+  // The summary of a scenario's lessons, for the option that its verdict names.
+  chain: {
+    isWide: true,
+    headline: () => lesson.chain.title,
+    footnote: () => lesson.chain.footer,
+    begin: () => Object.assign($("#chain"), { src: lesson.chain.picture, alt: lesson.chain.alt }),
+  },
   later: {
     headline: () => translate("Ask them again in a week: that is what makes people remember."),
     footnote: () => translate("saved on this computer; nothing is sent"),
@@ -244,7 +251,9 @@ function listSteps(lessonData) {
     typical: lessonData.typical,
     stories: lessonData.year?.stories,
     year: lessonData.year,
-    street: isLast && listSummaryRows().length,
+    // Beside the chain, the list is worth a screen only if it compares lessons.
+    street: isLast && listSummaryRows().length > (lessonData.chain ? 1 : 0),
+    chain: lessonData.chain,
     later: isLast,
   };
   return Object.keys(steps).filter((step) => steps[step]);

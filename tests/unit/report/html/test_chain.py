@@ -10,7 +10,7 @@ from tests.conftest import ROOT
 from tests.support.synthetic_runs import make_run
 
 from journeysim import open_run
-from journeysim.answer import Scorecard, recommend_option
+from journeysim.answer import Scorecard
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.page_charts import Bar, BarChart, Series, lay_out_lines
 from journeysim.units import format_time
@@ -21,7 +21,7 @@ TWO_OPTIONS = "  Today: {}\n  Fifth teller: {cost_per_year: 36525}\n"
 
 
 def build_parts(run):
-    return {part.key: part for part in build_chain(Scorecard(run), recommend_option(run, "page"))}
+    return {part.key: part for part in build_chain(Scorecard(run))}
 
 
 def open_saved_run(pattern):
