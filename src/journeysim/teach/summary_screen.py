@@ -54,9 +54,5 @@ def build_summary_data(record: Mapping[str, Any]) -> dict[str, str] | None:
         content = TypeAdapter(ChainContent).validate_python(record.get(str(get_language())))
     except ValidationError:
         return None
-    return {
-        "title": content.title,
-        "footer": content.footer,
-        "picture": encode_chain(content),
-        "alt": content.describe(),
-    }
+    image = encode_chain(content)
+    return {"title": content.title, "footer": content.footer, "picture": image.source, "alt": image.alt}

@@ -3,13 +3,14 @@
 import re
 
 import pytest
+from tests.support.answers import explain_choice
 from tests.support.branch.conversations import APPROVAL, CARRY_ON, make_small_map, split_service, step
 from tests.support.branch.days import make_journey
 from tests.support.pages.drawings import find_overlaps
 from tests.support.pages.slides import check_counts, check_layout, list_texts
 
 from journeysim import run
-from journeysim.answer.recommendation import describe_bottlenecks, recommend_option
+from journeysim.answer.recommendation import describe_bottlenecks
 from journeysim.report.drawing import build_drawing_content, build_slide
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.slide import lay_out_slide
@@ -53,4 +54,4 @@ def test_bottleneck_does_not_count_customers_who_carry_on_as_late():
 def test_answer_does_not_count_steps_as_customers():
     journey = make_small_map({name: step(4) for name in "abcd"}, arrivals="2 per hour", patience="20 min")
     result = run(journey, options={"Today": {}, "Two": {"staff.tellers.count": 2}}, replications=4, jobs=1)
-    assert "tellers: 16 customers a day" in str(recommend_option(result))
+    assert "tellers: 16 customers a day" in str(explain_choice(result))

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 
+import html5lib
 import pytest
 import yaml
+from tests.support.answers import read_table
 from tests.support.commands import journeysim as run_command
 from tests.support.pages.explore_page import CASES_MAP, serve
 from tests.support.pages.trainer_page import go_to
@@ -14,7 +16,7 @@ import journeysim
 from journeysim.animation import build_animation
 from journeysim.explore.offline import build_offline_page
 from journeysim.metric_table import METRICS
-from journeysim.report import retention_curve, told_by_month
+from journeysim.report import report_html, retention_curve, told_by_month
 from journeysim.report.drawing import build_slide
 from journeysim.teach import LessonPage, simulate_playback_day
 from journeysim.teach.generated_lessons import generate_lessons
@@ -83,7 +85,33 @@ def read_number(text):
     return int(re.search(r"\d+", text.replace(",", ""))[0])
 
 
+def select_figures(rows):
+    """Return the figures under the shared labels, from rows of a label and two texts."""
+    texts = {label.removesuffix(" a year"): pair for label, *pair in rows}
+    assert {"satisfied visits", "bad stories heard"} <= texts.keys()
+    return {label: [*map(read_number, texts[label])] for label in LABELS if label in texts}
+
+
 # Each fixture of a surface gives its figures by label, for today and for the option.
+
+
+@pytest.fixture
+def answer(run):
+    today, option = ([*run].index(name) for name in ("Today", OPTION))
+    return select_figures((label, cells[today], cells[option]) for label, cells in read_table(run).items())
+
+
+@pytest.fixture
+def report(run):
+    first = html5lib.parse(report_html(run), namespaceHTMLElements=False).find(".//section")
+    assert first[0].get("class") == "chain"
+    return select_figures([cell.text for cell in row[1:]] for row in first.findall(".//tbody/tr"))
+
+
+@pytest.fixture
+def chain(run):
+    texts = [" ".join(text.get_text().split()) for text in run.plot("chain").axes[0].texts]
+    return select_figures(zip(texts, texts[1:], texts[2:], strict=False))
 
 
 @pytest.fixture
@@ -139,7 +167,9 @@ def live_page(run, opened):
     return {label: [read_number(text) for text in texts if own in text] for label, own in words.items()}
 
 
-@pytest.mark.parametrize("surface", ["slide", "animation", "chart", "lesson_page", "live_page"])
+@pytest.mark.parametrize(
+    "surface", ["answer", "report", "chain", "slide", "animation", "chart", "lesson_page", "live_page"]
+)
 def test_an_equal_label_shows_an_equal_figure(surface, run, request):
     shown, expected = request.getfixturevalue(surface), [compute_figures(run[n]) for n in ("Today", OPTION)]
     assert shown

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 from matplotlib.axes import Axes
@@ -18,9 +18,10 @@ from matplotlib.textpath import text_to_path
 from journeysim.answer import CUSTOMERS, NPV, format_range_heading, format_signed
 from journeysim.answer.short.measures import BY_WORD_OF_MOUTH, RETENTION
 from journeysim.answer.short.table import NPV_RANGE, AnswerRow
-from journeysim.language import _, translate_name
+from journeysim.language import _
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.caller_axes import AxesLike, parse_target_axes
+from journeysim.report.drawing.formats import format_option_name
 from journeysim.report.figures.chain_content import ChainContent
 from journeysim.report.sheet import encode_svg, quiet_style, wrap_lines
 from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
@@ -40,6 +41,7 @@ _FOOTER, _REMARK, _FLOOR, _CEILING, _CAPTION, _BANNER, _LEGEND, _TITLE = (
     8.3,
 )
 """The heights of the picture's bands."""
+_UNTITLED_SPAN = (_REMARK - 0.45, _LEGEND + 0.3)
 _LABEL_GAP = 0.6
 _MIN_CUSTOMER_SCALE = 10
 """A lead of one or two customers should look small."""
@@ -78,7 +80,7 @@ class _Sheet:
 
 def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: bool = True) -> Figure:
     """Draw the chain. A page that already gives the verdict and the footer can leave out both."""
-    bottom, top = (0.0, _HEIGHT) if has_title else (_REMARK - 0.45, _LEGEND + 0.3)
+    bottom, top = (0.0, _HEIGHT) if has_title else _UNTITLED_SPAN
     with quiet_style():
         if ax is None:
             figure = Figure((_WIDTH, top - bottom))
@@ -101,10 +103,20 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
     return figure
 
 
-def encode_chain(content: ChainContent) -> str:
-    """Return the chain as a data URI, for a page that gives the verdict and the footer itself."""
+class ChainImage(NamedTuple):
+    """The chain for a page that gives the verdict and the footer itself."""
+
+    source: str  # a data URI
+    alt: str
+    halves: tuple[float, float]  # the aspect ratios of the bars and of the rest, which a phone stacks
+
+
+def encode_chain(content: ChainContent) -> ChainImage:
+    """Draw the chain for a web page."""
     with quiet_style():
-        return encode_svg(draw_chain(content, has_title=False))
+        source = encode_svg(draw_chain(content, has_title=False))
+    cut, height = _MARGIN + _BAR_LINK_WIDTH * len(content.bars), _UNTITLED_SPAN[1] - _UNTITLED_SPAN[0]
+    return ChainImage(source, content.describe(), (cut / height, (_WIDTH - cut) / height))
 
 
 def _draw_title(sheet: _Sheet, content: ChainContent) -> None:
@@ -119,16 +131,14 @@ def _draw_legend(sheet: _Sheet, content: ChainContent) -> None:
     x = _MARGIN
     for name, colour in ((content.baseline, BASELINE_COLOUR), (content.option, OPTION_COLOUR)):
         sheet.axes.bar(x + 0.13, 0.26, 0.26, _LEGEND - 0.12, color=colour)
-        x += (
-            sheet.write(x + 0.38, _LEGEND, translate_name(name), 17, 6.8, ha="left", color=OPTION_COLOUR)
-            + 0.8
-        )
+        label = format_option_name(name)
+        x += 0.8 + sheet.write(x + 0.38, _LEGEND, label, 16, 5.2, lines=2, ha="left", color=OPTION_COLOUR)
 
 
 def _draw_banner(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float, width: float) -> Tone:
     """Draw a link's arrow, and return the tone of its change."""
     tone, right = TONES.get(row.cells[content.option].judgement, _NO_TONE), left + width
-    corners = [left, right - 0.15, right + 0.05, right - 0.15, left, left + 0.2]
+    corners = [left, right - 0.2, right, right - 0.2, left, left + 0.2]
     sheet.axes.fill(corners, _BANNER + 0.33 * np.array([-1, -1, 0, 1, 1, 0]), color=tone.tint, lw=0)
     heading = content.name_link(row)
     sheet.write(left + width / 2 + 0.05, _BANNER, heading, 16, width - 0.45, color=tone.colour, weight="bold")
@@ -162,7 +172,7 @@ def _draw_customers(sheet: _Sheet, content: ChainContent, left: float, width: fl
     sheet.write(middle, _CAPTION, retention.label, 16, width, va="top")
     sheet.write(middle, _CAPTION - 0.52, rates, 21, width, color=OPTION_COLOUR, weight="bold")
     total = customers.cells[content.option].value - customers.cells[names[0]].value
-    _draw_lead(sheet, content, left + 0.4, left + width - 2.1, tone, total)
+    _draw_lead(sheet, content, left + 0.55, left + width - 2.1, tone, total)
     parts = _("{total} customers: {kept} who stay, {joined} who join").format(
         total=format_signed(total),
         kept=format_signed(content.lead.kept),
@@ -184,8 +194,9 @@ def _draw_lead(
     spread = f"{format_range_heading(content.replications)}\n{ends}"
     labels: list[tuple[float, str, float, dict[str, Any]]] = [
         (mean[-1], format_signed(total), 28, {"color": tone.colour, "weight": "bold"}),
-        (high[-1] if total >= 0 else low[-1], spread, 14, {}),
     ]
+    if round(lead.low[-1]) != round(lead.high[-1]):
+        labels.append((high[-1] if total >= 0 else low[-1], spread, 14, {}))
     if BY_WORD_OF_MOUTH in content.overall:
         heard = content.overall[BY_WORD_OF_MOUTH].cells[content.option]
         if round(heard.value) and heard.judgement != "uncertain":

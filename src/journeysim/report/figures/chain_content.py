@@ -20,7 +20,8 @@ from journeysim.answer.short.measures import (
 )
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import AnswerRow
-from journeysim.language import _, gettext_noop, join_sentences, translate_name
+from journeysim.language import _, get_language, gettext_noop, join_sentences, use_language
+from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.scenario import find_option_effect
 from journeysim.units import FloatArray
 
@@ -75,7 +76,7 @@ class ChainContent:
         """Return the picture's figures as its alternative text."""
         names = (self.baseline, self.option)
         ends = [self.overall[metric] for metric in (RETENTION, CUSTOMERS, NPV) if metric in self.overall]
-        texts = {_("From waits to retention"): [*map(translate_name, names)]}
+        texts = {_("From waits to retention"): [*map(format_option_name, names)]}
         texts |= {row.label: [row.cells[name].text for name in names] for row in (*self.bars, *ends)}
         return _("; ").join(
             _("{subject}: {text}").format(subject=label, text=" → ".join(filter(None, pair)))
@@ -101,7 +102,8 @@ def has_chain(run: Run) -> bool:
 
 def build_chain_content(run: Run) -> ChainContent:
     """Return the content of the chain for a run that `has_chain`."""
-    ranking, answer = rank_rows(run), build_short_answer(run, "page")
+    with use_language(run.scenario.spoken(get_language())), use_language(label_baseline()):
+        ranking, answer = rank_rows(run), build_short_answer(run, "page")
     overall = {row.key.metric: row for row in answer.rows if row.key.of_all}
     service = [row for row in answer.rows if row.link in ("waiting", "journey")]
     quoted = [row for each in ranking.quoted for row in service if row.key == each.key]

@@ -88,7 +88,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     bars = tuple(
         Bar(
             translate_name(name),
-            (("neutral", effect.after),),
+            ((f"option {context.choose_colour(name)}", effect.after),),
             _("rising") if name in rising else format_value(effect, effect.after),
         )
         for name, effect in effects.items()

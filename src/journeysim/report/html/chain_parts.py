@@ -10,6 +10,7 @@ from journeysim.answer import OptionResult, Scorecard, add_full_stop, format_nam
 from journeysim.answer.short.answer import rank_rows
 from journeysim.language import _, translate_name
 from journeysim.report.html.page_charts import BarChart, LineChart, Series
+from journeysim.tones import SEVERAL_OPTION_COLOURS
 
 MAX_DIFFERENT_OPTIONS = 3
 """The number of options that a chart shows besides the baseline and the recommended option."""
@@ -61,6 +62,13 @@ class ChainContext:
         self._styles = {self.baseline.name: "today"}
         if self.subject is not None:
             self._styles[self.subject.name] = "change"
+
+    def choose_colour(self, name: str) -> str:
+        """Return the CSS class of an option's colour. The verdict's option has the same as in the chain."""
+        if self._styles.get(name) in ("today", "change"):
+            return self._styles[name]
+        place = [option.name for option in self.card.others].index(name)
+        return f"option-{place % len(SEVERAL_OPTION_COLOURS)}"
 
     def select(self, measure: Callable[[OptionResult], float]) -> OptionSelection:
         """Select the what-if options to plot, preferring those that differ most from the baseline.
@@ -116,7 +124,10 @@ class ChainContext:
             candidates = (self._styles.get(name), *by_use)
             styles[name] = next(style for style in candidates if style and style not in styles.values())
             self._styles.setdefault(name, styles[name])
-        return styles
+        return {
+            name: f"{style} {self.choose_colour(name)}" if style in _LINE_STYLES else style
+            for name, style in styles.items()
+        }
 
 
 def get_mean(option: OptionResult, metric: str) -> float:

@@ -26,7 +26,7 @@ from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.settings import name_setting
 from journeysim.language import _, capitalise, join_sentences, translate_name
-from journeysim.report.figures.chain import encode_chain
+from journeysim.report.figures.chain import ChainImage, encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
 from journeysim.report.html.result_picture import ResultPicture, build_result_picture
@@ -56,8 +56,7 @@ class FirstPage:
     # The recommendation and its reasons.
     headline: str
     lead: tuple[str, ...]
-    chain: str  # the chain picture as a data URI; empty if the run has none
-    chain_alt: str
+    chain: ChainImage | None
     picture: ResultPicture | None  # compares the options; with a chain, it moves to a later page
     table: DataTable  # from `ShortAnswer.tabulate`
     options: tuple[OptionSummary, ...]  # the one that the verdict names first
@@ -85,15 +84,14 @@ def build_first_page(run: Run) -> FirstPage:
     shown = [*filter(None, map(card.get_result, answer.shown))]
     # An external event can dwarf the options that are open to choice.
     drawn = [option for option in shown if option in card.proposals] or shown
-    chain = build_chain_content(run) if has_chain(run) else None
+    chain = encode_chain(build_chain_content(run)) if has_chain(run) else None
     metric = decision.metric or card.default_metric
     is_compared = len(shown) > 1 or not chain
     return FirstPage(
         origin=" · ".join(dict.fromkeys(map(translate_name, (journey.name, run.scenario.name)))),
         headline=_compose_headline(run, decision.option),
         lead=lead,
-        chain=encode_chain(chain) if chain else "",
-        chain_alt=chain.describe() if chain else "",
+        chain=chain,
         picture=build_result_picture(card, answer.rows, [card.baseline, *drawn], metric)
         if is_compared
         else None,

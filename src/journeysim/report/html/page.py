@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import math
 from pathlib import Path
-from typing import cast
 
 from journeysim.answer import (
     Comparison,
@@ -34,7 +33,6 @@ from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.files import write_atomically
 from journeysim.language import (
     Language,
-    MapLanguage,
     _,
     capitalise,
     get_language,
@@ -43,7 +41,7 @@ from journeysim.language import (
 )
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
-from journeysim.report.drawing.formats import format_option_name
+from journeysim.report.drawing.formats import label_baseline
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.first_page import build_first_page
 from journeysim.report.html.journey_picture import render_journey_picture
@@ -59,7 +57,8 @@ from journeysim.report.html.page_sections import (
 from journeysim.report.html.variant_report import render_variant_page
 from journeysim.report.sheet import describe_missing_fonts
 from journeysim.running import get_run_header
-from journeysim.scenario import DEFAULT_OPTION_NAME, to_yaml
+from journeysim.scenario import to_yaml
+from journeysim.tones import SEVERAL_OPTION_COLOURS
 
 MIN_OPTIONS_FOR_OVERVIEW = 6
 """Minimum number of non-baseline options for the overview of how many raise or lower each metric."""
@@ -79,15 +78,8 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     run : a run of any scenario or map, either new or loaded by `open_run`.
     language : language of the report. The default is the map's language.
     """
-    with use_language(run.scenario.spoken(language)), use_language(_label_baseline()):
+    with use_language(run.scenario.spoken(language)), use_language(label_baseline()):
         return render_variant_page(run) if isinstance(run, VariantComparison) else _render_run_report(run)
-
-
-def _label_baseline() -> Language:
-    """Return the current language, in which an unlabelled "Today" has the name that the drawings give it."""
-    language = cast(MapLanguage, get_language())
-    label = {DEFAULT_OPTION_NAME: format_option_name(DEFAULT_OPTION_NAME)}
-    return cast(Language, language.with_wording(language.wording.with_labels(label)))
 
 
 def _render_run_report(run: Run) -> str:
@@ -113,6 +105,7 @@ def _render_run_report(run: Run) -> str:
     page = load_template("report/html/report.html.j2").render(
         _=_,
         language=get_language(),
+        option_colours=SEVERAL_OPTION_COLOURS,
         first_page=first_page,
         title=translate_name(scenario.name),
         question=" ".join(translate_name(question).split()),

@@ -158,7 +158,8 @@ class Bar:
     """One row of a bar chart, with a label on the right and optionally one on the left."""
 
     name: str
-    parts: tuple[tuple[Tone, float], ...]  # stacked amounts; negative amounts extend to the left of zero
+    # stacked amounts, each with its `Tone` or other CSS class; negative amounts extend to the left of zero
+    parts: tuple[tuple[str, float], ...]
     text: str
     left_text: str = ""
 
@@ -176,7 +177,7 @@ class BarChart:
         """The position of zero on the chart's axis."""
         return self._scale(0.0)
 
-    def place(self, bar: Bar) -> list[tuple[Tone, float, float]]:
+    def place(self, bar: Bar) -> list[tuple[str, float, float]]:
         """Return the colour category, left edge and width of each segment of a stacked bar."""
         placed, left, right = [], 0.0, 0.0
         for tone, amount in bar.parts:

@@ -66,6 +66,14 @@ def test_each_chart_shows_the_options_that_differ_most_in_its_own_subject():
     lines = parts["waits"].legend
     assert [line.name for line in lines] == ["Today", "Fast 2", "Fast 3", "Fast 4", "Best"]
     assert len({line.style for line in lines}) == len(lines)
+    # As in the figures, a colour follows the option's place in the scenario.
+    assert [line.style.split()[-1] for line in lines] == [
+        "today",
+        "option-1",
+        "option-2",
+        "option-3",
+        "change",
+    ]
     assert [bar.name for bar in parts["feelings"].bars.bars] == [
         "Today",
         "Kind 2",
@@ -110,7 +118,7 @@ def test_market_chain_agrees_with_the_metrics():
     parts, today, best = build_parts(run), run["Today"], run["Friendlier"]
     assert list(parts) == ["waits", "feelings", "stories", "retention", "money"]
     months = run.scenario.baseline_option.market.months
-    assert parts["stories"].sentence.startswith(f"Each month, {today['told_bad'] / months:,.0f} people hear")
+    assert parts["stories"].sentence.startswith(f"People hear {today['told_bad'] * 12 / months:,.0f} bad")
     curve = parts["retention"].legend[0].values
     assert (curve[0], curve[months]) == pytest.approx((100, 100 * today["retained_fraction"]))
     assert parts["retention"].lines[0].levels[-1].text == "100%"

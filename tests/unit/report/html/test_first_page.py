@@ -13,7 +13,8 @@ from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import make_run
 
 import journeysim
-from journeysim.answer import Recommendation, build_headline_table, describe_main_effects, save_answer
+from journeysim.answer import Recommendation, describe_main_effects, save_answer
+from journeysim.answer.short.answer import build_short_answer
 from journeysim.language import get_translations, use_language
 from journeysim.report import report_html, write_report, write_workbook
 from journeysim.report.html import page as page_module
@@ -62,15 +63,15 @@ def chinese() -> Element:
 
 def read_table(page: Element) -> dict[str, list[str]]:
     """Return the cells of the main table by result. The options' names come under an empty key."""
-    return {cells[0]: cells[1:] for row in page.findall("div/table//tr") if (cells := texts(row, "*"))}
+    return {cells[1]: cells[2:] for row in page.findall("div/table//tr") if (cells := texts(row, "*"))}
 
 
 def test_first_page_has_a_picture_and_a_table(chinese):
     assert texts(chinese, "header/h1") == ["建议：VIP window opened to all"]
     table = read_table(chinese)
-    assert table[""] == ["现在", "VIP window opened to all", "Fifth teller", "Something that happens"]
+    assert table[""] == ["现在", "Fifth teller", "VIP window opened to all", "Something that happens"]
     # Chinese reports show money in units of 10,000.
-    assert [cell.partition("（")[0] for cell in [*table.values()][-1][1:3]] == ["+27.0", "+2.0"]
+    assert table["三年净收益，元"][1:3] == ["+2万?", "+27万"]
     # Each replication has a dot on the correct side of the zero line, and the event is not drawn.
     plots = [svg for svg in chinese.findall("figure//{*}svg") if svg.find("{*}circle") is not None]
     for (band, axis, *dots), ahead in zip(plots, (10, 5), strict=True):
@@ -99,25 +100,20 @@ def test_description_replaces_a_change_that_has_no_words():
     assert summary.changes == "Sort it out at once."
 
 
-@pytest.mark.parametrize(("months", "meaning"), [(0, "visits"), (12, "customers")])
-def test_satisfied_has_one_meaning_before_the_appendix(months, meaning):
-    page = render_report(make_run(OPTIONS, PAYS, months=months), "en")
-    (first,) = texts(page, ".//section[@class='first']")
-    assert set(re.findall(r"[Ss]atisfied (visits|customers)", first)) == {meaning}
-    (feelings,) = texts(page, ".//section[@aria-labelledby='feelings']")
-    assert ("satisfied" in feelings) == (meaning == "visits")
+@pytest.mark.parametrize("months", [0, 12])
+def test_first_page_always_says_who_or_what_is_satisfied(months):
+    (first,) = texts(render_first_page(make_run(OPTIONS, PAYS, months=months)), ".")
+    assert set(re.findall(r"[Ss]atisfied ([a-z]*)", first)) == {"visits"}
 
 
-def test_levels_come_before_differences():
+def test_levels_have_no_sign_and_differences_have_no_baseline():
     run = make_run(
         OPTIONS, {"Fifth teller": {"customers_end": (40.0, 1.0), **PAYS["Fifth teller"]}}, months=12
     )
-    page = build_first_page(run)
-    cells = next(row for row in page.table.rows if row[0] == "Fifth teller")[1:]
-    levels, differences = cells[: page.level_count], cells[page.level_count :]
-    assert levels
-    assert not [cell for cell in levels if cell.startswith(("+", "−"))]
-    assert all(cell.startswith("+") for cell in differences)
+    table = {row[1]: row[2:4] for row in build_first_page(run).table.rows}
+    before = run["Today"]["customers_end"]
+    assert table["customers after 12 months"] == (f"{before:,.0f}", f"{before + 40:,.0f}")
+    assert table["3-year NPV, CNY"] == ("", "+20,000?")
 
 
 def test_a_long_headline_leaves_the_changes_to_the_list_below():
@@ -126,7 +122,7 @@ def test_a_long_headline_leaves_the_changes_to_the_list_below():
     run = make_run(options, {"Plan B": PAYS["VIP window opened to all"]}, months=12, replications=16)
     page = build_first_page(run)
     assert page.headline == "Recommended: Plan B"
-    assert page.lead[0].startswith("It pays off")
+    assert page.lead[0].startswith('Choose "Plan B":')
     assert "99" in page.options[0].changes
 
 
@@ -134,17 +130,17 @@ def test_a_long_headline_leaves_the_changes_to_the_list_below():
 def test_picture_and_summary_agree_for_a_market(language):
     run = make_run(OPTIONS, PAYS, months=12, replications=16)
     with use_language(language):
-        page, table = build_first_page(run), build_headline_table(run)
+        page, answer = build_first_page(run), build_short_answer(run)
     assert page.headline.endswith("VIP window opened to all")
-    assert not any("VIP window opened to all" in sentence for sentence in page.lead)
-    assert "16" in page.lead[0]
+    assert page.lead == answer.verdict
     _today, best, other = page.picture.panels[0].marks
     _ = get_translations(language).gettext
     for mark, ahead in ((best, 16), (other, 8)):
         assert mark.verdict.endswith(_("better in {n} of {all}").format(n=ahead, all=16))
         assert sum(dot.is_better for dot in mark.dots) == ahead
-    assert (other.text, best.text) == table.columns[-1].texts[1:3]
-    assert set(re.findall(r"[\d.]+", best.text)) <= set(re.findall(r"[\d.]+\d", page.lead[0]))
+    (npv,) = (row for row in page.table.rows if row[1] == page.picture.panels[0].title)
+    assert (other.text, best.text) == npv[3:5]
+    assert best.text in page.lead[0]
 
 
 @pytest.mark.slow
@@ -173,7 +169,7 @@ def test_picture_without_a_market_has_bars_of_the_deciding_result(metric, title)
     assert (picture.names[:2], panel.title, panel.has_dots) == (("Today", "Fifth teller"), title, False)
     today, best, same = panel.marks
     assert [mark.tone for mark in panel.marks] == ["neutral", "good", "neutral"]
-    assert (today.text, best.text, same.text) == (f"{before:.0%}", f"{before + 0.06:.0%}", "same")
+    assert (today.text, best.text, same.text) == (f"{before:.0%}", f"{before + 0.06:.0%}", today.text)
     assert today.span[0] == best.span[0] == 0
     assert best.span[1] / today.span[1] == pytest.approx((before + 0.06) / before, abs=0.001)
     assert best.interval[0] < best.span[1] < best.interval[1]
@@ -323,7 +319,7 @@ def test_negligible_difference_is_shown_as_no_change(more):
     page = render_first_page(
         make_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (more, 1e-6)}})
     )
-    assert read_table(page)["served within 10 min"][1:] == ["same"] * 3
+    assert read_table(page)["served within 10 min"] == ["86%"] * 4
 
 
 @pytest.mark.slow
@@ -346,8 +342,9 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, mo
     first, second = (" ".join(sheet.extract_text().split()) for sheet in pypdf.PdfReader(printed).pages[:2])
     assert "Recommended" in first
     assert "More changes on the next pages: 6." in first
-    assert "Before you decide" in first
-    assert "Before you decide" not in second
+    # The page ends with the money of each option shown.
+    assert first.count("Over 3 years (") == 3
+    assert "Over 3 years (" not in second
     assert "Appendix" not in first
 
 
@@ -361,7 +358,7 @@ def test_instructions_in_a_saved_search_answer_go_to_the_appendix(tmp_path, lang
         page = build_first_page(journeysim.open_run(run.folder))
     assert "The shifts cost less." in page.lead[0]
     assert "day_factor" not in "".join(page.lead)
-    assert "day_factor" in page.full_answer
+    assert "day_factor" in str(page.remarks)
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ from html.parser import HTMLParser
 
 import numpy as np
 import pytest
+from tests.support.answers import read_table
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
 import journeysim
@@ -66,8 +67,9 @@ def test_run_shows_the_answer_before_the_tables(run):
     sentence = run.recommendation["sentences"][0]
     assert html.count(escape(sentence)) == 1
     assert html.index(escape(sentence)) < html.index("(difference)")
-    assert "served within 10 min" in shown.rows[0]
-    head, wait = shown.rows[3:5]
+    table = read_table(run)
+    assert {row[-3]: tuple(row[-2:]) for row in shown.rows[1:3]} == dict([*table.items()][:2])
+    head, wait = shown.rows[len(table) + 1 :][:2]
     assert head[0] == "Today (level)"
     assert "".join(NASTY.split()) in "".join(head[1].split())
     assert wait[0] == "mean wait min"
@@ -88,8 +90,9 @@ def test_significant_differences_are_marked(run):
 def test_single_option_run_shows_no_differences():
     result = journeysim.run(parse_journey(SMALL_MAP), replications=2, jobs=1)
     shown = ParsedHtml(notebook_html(result))
-    assert shown.rows[2] == ["Today"]
-    assert {len(row) for row in shown.rows[3:]} == {2}
+    head, *details = shown.rows[len(read_table(result)) + 1 :]
+    assert shown.rows[0] == head == ["Today"]
+    assert {len(row) for row in details} == {2}
 
 
 def test_scenario_shows_the_changes_of_each_option(run):

@@ -114,10 +114,10 @@ def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: s
     [
         ("options", ["journey", "waits", "feelings", "money"]),
         ("bare", ["journey", "waits", "feelings"]),
-        ("market", ["journey", "waits", "feelings", "stories", "retention", "money"]),
+        ("market", ["journey", "waits", "retention", "money"]),
         pytest.param(
             "branches",
-            ["journey", "waits", "feelings", "stories", "retention", "money"],
+            ["journey", "waits", "retention", "money"],
             marks=pytest.mark.slow,
         ),
     ],
@@ -259,9 +259,10 @@ def read_remarks(page: str) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("kind", ["bare", "options", "market", "observed"])
-def test_every_caveat_of_the_decision_appears_once(reports: Reports, kind: str) -> None:
+def test_every_caveat_of_the_decision_appears_once_after_the_first_page(reports: Reports, kind: str) -> None:
     result, page = reports(kind)
-    text = text_of(parsed(page)).lower()
+    _first, *later = parsed(page).iter("section")
+    text = " ".join(map(text_of, later)).lower()
     caveats = describe_basis(result, recommend_option(result).option, "page")
     assert len(caveats) > 1
     assert [text.count(caveat.lower()) for caveat in caveats[1:]] == [1] * (len(caveats) - 1)

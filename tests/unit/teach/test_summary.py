@@ -1,0 +1,105 @@
+"""The lessons of a scenario end with the chain of the option that its verdict names."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+from tests.support.pages.trainer_page import go_to, step
+
+import journeysim
+from journeysim.teach import LessonPage, load_lessons, year_projection
+from journeysim.teach.year_projection import SAVED_YEARS_FILE
+
+pytestmark = pytest.mark.slow
+
+SHOP = """\
+scenario: Key cutting
+journey:
+  journey: Key cutting
+  hours: {mon: 09:00-11:00}
+  arrivals: 14 per hour
+  patience: 15 min
+  margin_per_year: 200
+  touchpoints:
+    bench: {served_by: cutters, service_time: 4 min}
+market: {customers: 300, months: 2, warm_up_months: 1}
+replications: 3
+options:
+  Today: {}
+"""
+FASTER = "  Faster: {set: {staff.cutters.time_factor: 0.5}}\n"
+SLOWER = "  Slower: {set: {staff.cutters.time_factor: 1.3}}\n"
+
+
+def teach(folder, options, language="en"):
+    """Return the page for some options, and the runs that it needed."""
+    runs = []
+
+    def run_year(scenario, _progress):
+        runs.append(journeysim.run(scenario, jobs=1, steps=False, progress=None))
+        return runs[-1]
+
+    (folder / "shop.yaml").write_text(SHOP + options, encoding="utf-8")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(year_projection, "run_year", run_year)
+        return LessonPage(load_lessons(folder / "shop.yaml", language)).build_document(), runs
+
+
+@pytest.fixture(scope="module")
+def taught(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("shop")
+    return folder, teach(folder, FASTER)[0]
+
+
+@pytest.fixture
+def folder(taught, tmp_path):
+    return shutil.copytree(taught[0], tmp_path / "shop")
+
+
+def test_the_last_lesson_has_the_chain_of_the_verdict(tmp_path):
+    document, (run,) = teach(tmp_path, FASTER + SLOWER)
+    first, last = document.lessons
+    assert "chain" not in first
+    assert last["chain"]["title"] == run.recommendation["sentences"][0]
+    assert "Today → Faster" in last["chain"]["alt"]
+
+
+def test_the_chain_replaces_a_summary_of_one_row(taught, opened, tmp_path):
+    (tmp_path / "page.html").write_text(taught[1].render_html(), encoding="utf-8")
+    page = opened((tmp_path / "page.html").as_uri(), reduced_motion="reduce")
+    go_to(page, "chain")
+    page.wait_for_function("document.querySelector('#chain').naturalWidth > 0")
+    assert page.is_visible("#chain")
+    assert "rules of thumb" in page.inner_text("#aside")
+    page.keyboard.press("PageUp")
+    assert (step(page), page.is_visible("#chain"), page.said) == ("year", False, [])
+
+
+def test_a_saved_year_gives_the_chain_in_both_languages(taught, folder):
+    (english, runs), (chinese, more) = (teach(folder, FASTER, language) for language in ("en", "zh"))
+    assert runs == more == []
+    assert english.lessons[0]["chain"] == taught[1].lessons[0]["chain"]
+    assert "现在 → Faster；平均等候" in chinese.lessons[0]["chain"]["alt"]
+
+
+def test_a_new_label_reaches_the_chain(folder):
+    document, _runs = teach(folder, FASTER + "labels: {zh: {names: {Faster: 新机器}}}\n", "zh")
+    assert "新机器" in document.lessons[0]["chain"]["title"]
+
+
+def test_a_year_saved_without_a_chain_still_opens(taught, folder):
+    saved = json.loads((folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
+    del saved["shop.yaml: Faster"]["chain"]
+    year_projection.write_saved_years(folder / SAVED_YEARS_FILE, saved)
+    document, runs = teach(folder, FASTER)
+    assert (runs, document.lessons[0]["year"]) == ([], taught[1].lessons[0]["year"])
+    assert "chain" not in document.lessons[0]
+
+
+def test_an_option_that_bypasses_service_has_no_chain(tmp_path):
+    (lesson,) = teach(tmp_path, "  Flyers: {new_customers: 40}\n")[0].lessons
+    assert lesson["year"]
+    assert "chain" not in lesson
+    assert "chain" not in (tmp_path / SAVED_YEARS_FILE).read_text(encoding="utf-8")
