@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import shutil
 
@@ -25,7 +26,7 @@ journey:
   touchpoints:
     bench: {served_by: cutters, service_time: 4 min}
 market: {customers: 300, months: 2, warm_up_months: 1}
-replications: 3
+replications: 6
 options:
   Today: {}
 """
@@ -82,6 +83,12 @@ def test_a_saved_year_gives_the_chain_in_both_languages(taught, folder):
     assert runs == more == []
     assert english.lessons[0]["chain"] == taught[1].lessons[0]["chain"]
     assert "现在 → Faster；平均等候" in chinese.lessons[0]["chain"]["alt"]
+
+
+def test_the_browser_sets_the_text_if_a_font_is_missing(folder, monkeypatch):
+    monkeypatch.setattr("journeysim.report.sheet.list_font_families", lambda: ["DejaVu Sans"])
+    picture = teach(folder, FASTER, "zh")[0].lessons[0]["chain"]["picture"]
+    assert ">现在</text>" in base64.b64decode(picture.partition(",")[2]).decode()
 
 
 def test_a_new_label_reaches_the_chain(folder):

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 import numpy as np
+from matplotlib import rc_context
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
@@ -18,12 +19,13 @@ from matplotlib.textpath import text_to_path
 from journeysim.answer import CUSTOMERS, NPV, format_range_heading, format_signed
 from journeysim.answer.short.measures import BY_WORD_OF_MOUTH, RETENTION
 from journeysim.answer.short.table import NPV_RANGE, AnswerRow
+from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.caller_axes import AxesLike, parse_target_axes
 from journeysim.report.drawing.formats import format_option_name
 from journeysim.report.figures.chain_content import ChainContent
-from journeysim.report.sheet import encode_svg, quiet_style, wrap_lines
+from journeysim.report.sheet import describe_missing_fonts, encode_svg, quiet_style, wrap_lines
 from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _SOFT, _PALE = "#5c6874", "#e9edf1"
@@ -113,10 +115,12 @@ class ChainImage(NamedTuple):
 
 def encode_chain(content: ChainContent) -> ChainImage:
     """Draw the chain for a web page."""
-    with quiet_style():
+    alt = content.describe()
+    # Where this computer lacks a font, the reader's browser may have one.
+    with quiet_style(), rc_context({"svg.fonttype": "none" if describe_missing_fonts(alt) else "path"}):
         source = encode_svg(draw_chain(content, has_title=False))
     cut, height = _MARGIN + _BAR_LINK_WIDTH * len(content.bars), _UNTITLED_SPAN[1] - _UNTITLED_SPAN[0]
-    return ChainImage(source, content.describe(), (cut / height, (_WIDTH - cut) / height))
+    return ChainImage(source, alt, (cut / height, (_WIDTH - cut) / height))
 
 
 def _draw_title(sheet: _Sheet, content: ChainContent) -> None:
@@ -151,9 +155,10 @@ def _draw_bars(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float
     sheet.write(middle, _CAPTION, row.label, 16, width, lines=3, va="top")
     before, after = (row.cells[name] for name in (content.baseline, content.option))
     top = max(0.0, before.value, after.value) or 1.0
+    strong: dict[str, Any] = {"color": OPTION_COLOUR, "weight": "bold"}
     for x, cell, colour, style in (
         (middle - 0.52, before, BASELINE_COLOUR, {}),
-        (middle + 0.52, after, OPTION_COLOUR, {"color": OPTION_COLOUR, "weight": "bold"}),
+        (middle + 0.52, after, OPTION_COLOUR, strong),
     ):
         height = 0.0 if math.isnan(cell.value) else (_CEILING - _FLOOR - 0.3) * cell.value / top
         sheet.axes.bar(x, height, 0.62, _FLOOR, color=colour)
@@ -192,8 +197,9 @@ def _draw_lead(
     sheet.axes.fill_between(x, low, high, color=_PALE, lw=0)
     ends = _("{low} to {high}").format(low=format_signed(lead.low[-1]), high=format_signed(lead.high[-1]))
     spread = f"{format_range_heading(content.replications)}\n{ends}"
+    mark = UNCERTAIN_MARK * (content.overall[CUSTOMERS].cells[content.option].judgement == "uncertain")
     labels: list[tuple[float, str, float, dict[str, Any]]] = [
-        (mean[-1], format_signed(total), 28, {"color": tone.colour, "weight": "bold"}),
+        (mean[-1], format_signed(total) + mark, 28, {"color": tone.colour, "weight": "bold"}),
     ]
     if round(lead.low[-1]) != round(lead.high[-1]):
         labels.append((high[-1] if total >= 0 else low[-1], spread, 14, {}))
@@ -202,7 +208,7 @@ def _draw_lead(
         if round(heard.value) and heard.judgement != "uncertain":
             colour = TONES["better" if heard.value > 0 else "worse"].colour_on_dark
             sheet.axes.fill_between(x, own, mean, color=colour, lw=0)
-            style = {
+            style: dict[str, Any] = {
                 "lines": 2,
                 "color": OPTION_COLOUR,
                 "bbox": {"fc": colour, "lw": 0, "pad": 3 * sheet.scale},
