@@ -183,7 +183,8 @@ def test_buttons_are_large_enough_for_a_finger(shipped: str, opened: Open, width
     page = opened(shipped, width, height, has_touch=True, is_mobile=True)
     page.locator("#more").click()
     boxes = [each.bounding_box() for each in page.locator("button:visible, input:visible").all()]
-    assert len(boxes) >= 7
+    assert page.locator("#menu button").count() == 1  # a game alone has no closing screens
+    assert len(boxes) >= 6
     assert min(min(box["width"], box["height"]) for box in boxes) >= 44
 
 
