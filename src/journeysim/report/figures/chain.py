@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
+from matplotlib import rc_context
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
@@ -18,11 +19,13 @@ from matplotlib.textpath import text_to_path
 from journeysim.answer import CUSTOMERS, NPV, format_range_heading, format_signed
 from journeysim.answer.short.measures import BY_WORD_OF_MOUTH, RETENTION
 from journeysim.answer.short.table import NPV_RANGE, AnswerRow
-from journeysim.language import _, join_sentences, translate_name
+from journeysim.answer.wording.figures import UNCERTAIN_MARK
+from journeysim.language import _
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.caller_axes import AxesLike, parse_target_axes
+from journeysim.report.drawing.formats import format_option_name
 from journeysim.report.figures.chain_content import ChainContent
-from journeysim.report.sheet import quiet_style, wrap_lines
+from journeysim.report.sheet import describe_missing_fonts, encode_svg, quiet_style, wrap_lines
 from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _SOFT, _PALE = "#5c6874", "#e9edf1"
@@ -40,6 +43,7 @@ _FOOTER, _REMARK, _FLOOR, _CEILING, _CAPTION, _BANNER, _LEGEND, _TITLE = (
     8.3,
 )
 """The heights of the picture's bands."""
+_UNTITLED_SPAN = (_REMARK - 0.45, _LEGEND + 0.3)
 _LABEL_GAP = 0.6
 _MIN_CUSTOMER_SCALE = 10
 """A lead of one or two customers should look small."""
@@ -78,7 +82,7 @@ class _Sheet:
 
 def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: bool = True) -> Figure:
     """Draw the chain. A page that already gives the verdict and the footer can leave out both."""
-    bottom, top = (0.0, _HEIGHT) if has_title else (_REMARK - 0.45, _LEGEND + 0.3)
+    bottom, top = (0.0, _HEIGHT) if has_title else _UNTITLED_SPAN
     with quiet_style():
         if ax is None:
             figure = Figure((_WIDTH, top - bottom))
@@ -101,28 +105,44 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
     return figure
 
 
+class ChainImage(NamedTuple):
+    """The chain for a page that gives the verdict and the footer itself."""
+
+    source: str  # a data URI
+    alt: str
+    halves: tuple[float, float]  # the aspect ratios of the bars and of the rest, which a phone stacks
+
+
+def encode_chain(content: ChainContent) -> ChainImage:
+    """Draw the chain for a web page."""
+    alt = content.describe()
+    # Where this computer lacks a font, the reader's browser may have one.
+    with quiet_style(), rc_context({"svg.fonttype": "none" if describe_missing_fonts(alt) else "path"}):
+        source = encode_svg(draw_chain(content, has_title=False))
+    cut, height = _MARGIN + _BAR_LINK_WIDTH * len(content.bars), _UNTITLED_SPAN[1] - _UNTITLED_SPAN[0]
+    return ChainImage(source, alt, (cut / height, (_WIDTH - cut) / height))
+
+
 def _draw_title(sheet: _Sheet, content: ChainContent) -> None:
-    width, answer = _WIDTH - 2 * _MARGIN, content.answer
+    width = _WIDTH - 2 * _MARGIN
     sheet.write(
-        _MARGIN, _TITLE, answer.verdict[0], 25, width, lines=2, ha="left", color=OPTION_COLOUR, weight="bold"
+        _MARGIN, _TITLE, content.title, 25, width, lines=2, ha="left", color=OPTION_COLOUR, weight="bold"
     )
-    sheet.write(_MARGIN, _FOOTER, join_sentences(answer.footer), 13, width, lines=2, ha="left")
+    sheet.write(_MARGIN, _FOOTER, content.footer, 13, width, lines=2, ha="left")
 
 
 def _draw_legend(sheet: _Sheet, content: ChainContent) -> None:
     x = _MARGIN
-    for name, colour in ((content.answer.baseline, BASELINE_COLOUR), (content.option, OPTION_COLOUR)):
+    for name, colour in ((content.baseline, BASELINE_COLOUR), (content.option, OPTION_COLOUR)):
         sheet.axes.bar(x + 0.13, 0.26, 0.26, _LEGEND - 0.12, color=colour)
-        x += (
-            sheet.write(x + 0.38, _LEGEND, translate_name(name), 17, 6.8, ha="left", color=OPTION_COLOUR)
-            + 0.8
-        )
+        label = format_option_name(name)
+        x += 0.8 + sheet.write(x + 0.38, _LEGEND, label, 16, 5.2, lines=2, ha="left", color=OPTION_COLOUR)
 
 
 def _draw_banner(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float, width: float) -> Tone:
     """Draw a link's arrow, and return the tone of its change."""
     tone, right = TONES.get(row.cells[content.option].judgement, _NO_TONE), left + width
-    corners = [left, right - 0.15, right + 0.05, right - 0.15, left, left + 0.2]
+    corners = [left, right - 0.2, right, right - 0.2, left, left + 0.2]
     sheet.axes.fill(corners, _BANNER + 0.33 * np.array([-1, -1, 0, 1, 1, 0]), color=tone.tint, lw=0)
     heading = content.name_link(row)
     sheet.write(left + width / 2 + 0.05, _BANNER, heading, 16, width - 0.45, color=tone.colour, weight="bold")
@@ -133,11 +153,12 @@ def _draw_bars(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float
     _draw_banner(sheet, content, row, left, _BAR_LINK_WIDTH)
     middle, width = left + _BAR_LINK_WIDTH / 2, _BAR_LINK_WIDTH - 0.2
     sheet.write(middle, _CAPTION, row.label, 16, width, lines=3, va="top")
-    before, after = (row.cells[name] for name in (content.answer.baseline, content.option))
+    before, after = (row.cells[name] for name in (content.baseline, content.option))
     top = max(0.0, before.value, after.value) or 1.0
+    strong: dict[str, Any] = {"color": OPTION_COLOUR, "weight": "bold"}
     for x, cell, colour, style in (
         (middle - 0.52, before, BASELINE_COLOUR, {}),
-        (middle + 0.52, after, OPTION_COLOUR, {"color": OPTION_COLOUR, "weight": "bold"}),
+        (middle + 0.52, after, OPTION_COLOUR, strong),
     ):
         height = 0.0 if math.isnan(cell.value) else (_CEILING - _FLOOR - 0.3) * cell.value / top
         sheet.axes.bar(x, height, 0.62, _FLOOR, color=colour)
@@ -149,14 +170,14 @@ def _draw_bars(sheet: _Sheet, content: ChainContent, row: AnswerRow, left: float
 
 def _draw_customers(sheet: _Sheet, content: ChainContent, left: float, width: float) -> None:
     """Draw the retention rates, and the lead in customers, whose two levels would almost coincide."""
-    names, middle = (content.answer.baseline, content.option), left + width / 2
+    names, middle = (content.baseline, content.option), left + width / 2
     retention, customers = content.overall[RETENTION], content.overall[CUSTOMERS]
     tone = _draw_banner(sheet, content, customers, left, width)
     rates = " → ".join(retention.cells[name].text for name in names)
     sheet.write(middle, _CAPTION, retention.label, 16, width, va="top")
     sheet.write(middle, _CAPTION - 0.52, rates, 21, width, color=OPTION_COLOUR, weight="bold")
     total = customers.cells[content.option].value - customers.cells[names[0]].value
-    _draw_lead(sheet, content, left + 0.4, left + width - 2.1, tone, total)
+    _draw_lead(sheet, content, left + 0.55, left + width - 2.1, tone, total)
     parts = _("{total} customers: {kept} who stay, {joined} who join").format(
         total=format_signed(total),
         kept=format_signed(content.lead.kept),
@@ -169,23 +190,25 @@ def _draw_lead(
     sheet: _Sheet, content: ChainContent, left: float, right: float, tone: Tone, total: float
 ) -> None:
     lead = content.lead
-    curves = np.array([lead.mean, lead.low, lead.high, lead.without_stories, 0 * lead.mean])
+    curves = np.array([lead.mean, lead.low, lead.high, lead.without_stories, np.zeros_like(lead.mean)])
     span = max(np.ptp(curves), _MIN_CUSTOMER_SCALE)
     mean, low, high, own, zero = _FLOOR + (curves - curves.min()) / span * (_CEILING - _FLOOR)
     x = np.linspace(left, right, mean.size)
     sheet.axes.fill_between(x, low, high, color=_PALE, lw=0)
     ends = _("{low} to {high}").format(low=format_signed(lead.low[-1]), high=format_signed(lead.high[-1]))
     spread = f"{format_range_heading(content.replications)}\n{ends}"
+    mark = UNCERTAIN_MARK * (content.overall[CUSTOMERS].cells[content.option].judgement == "uncertain")
     labels: list[tuple[float, str, float, dict[str, Any]]] = [
-        (mean[-1], format_signed(total), 28, {"color": tone.colour, "weight": "bold"}),
-        (high[-1] if total >= 0 else low[-1], spread, 14, {}),
+        (mean[-1], format_signed(total) + mark, 28, {"color": tone.colour, "weight": "bold"}),
     ]
+    if round(lead.low[-1]) != round(lead.high[-1]):
+        labels.append((high[-1] if total >= 0 else low[-1], spread, 14, {}))
     if BY_WORD_OF_MOUTH in content.overall:
         heard = content.overall[BY_WORD_OF_MOUTH].cells[content.option]
         if round(heard.value) and heard.judgement != "uncertain":
             colour = TONES["better" if heard.value > 0 else "worse"].colour_on_dark
             sheet.axes.fill_between(x, own, mean, color=colour, lw=0)
-            style = {
+            style: dict[str, Any] = {
                 "lines": 2,
                 "color": OPTION_COLOUR,
                 "bbox": {"fc": colour, "lw": 0, "pad": 3 * sheet.scale},

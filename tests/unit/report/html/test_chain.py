@@ -10,7 +10,7 @@ from tests.conftest import ROOT
 from tests.support.synthetic_runs import make_run
 
 from journeysim import open_run
-from journeysim.answer import Scorecard, recommend_option
+from journeysim.answer import Scorecard
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.page_charts import Bar, BarChart, Series, lay_out_lines
 from journeysim.units import format_time
@@ -21,7 +21,7 @@ TWO_OPTIONS = "  Today: {}\n  Fifth teller: {cost_per_year: 36525}\n"
 
 
 def build_parts(run):
-    return {part.key: part for part in build_chain(Scorecard(run), recommend_option(run, "page"))}
+    return {part.key: part for part in build_chain(Scorecard(run))}
 
 
 def open_saved_run(pattern):
@@ -66,6 +66,14 @@ def test_each_chart_shows_the_options_that_differ_most_in_its_own_subject():
     lines = parts["waits"].legend
     assert [line.name for line in lines] == ["Today", "Fast 2", "Fast 3", "Fast 4", "Best"]
     assert len({line.style for line in lines}) == len(lines)
+    # As in the figures, a colour follows the option's place in the scenario.
+    assert [line.style.split()[-1] for line in lines] == [
+        "today",
+        "option-1",
+        "option-2",
+        "option-3",
+        "change",
+    ]
     assert [bar.name for bar in parts["feelings"].bars.bars] == [
         "Today",
         "Kind 2",
@@ -110,7 +118,7 @@ def test_market_chain_agrees_with_the_metrics():
     parts, today, best = build_parts(run), run["Today"], run["Friendlier"]
     assert list(parts) == ["waits", "feelings", "stories", "retention", "money"]
     months = run.scenario.baseline_option.market.months
-    assert parts["stories"].sentence.startswith(f"Each month, {today['told_bad'] / months:,.0f} people hear")
+    assert parts["stories"].sentence.startswith(f"People hear {today['told_bad'] * 12 / months:,.0f} bad")
     curve = parts["retention"].legend[0].values
     assert (curve[0], curve[months]) == pytest.approx((100, 100 * today["retained_fraction"]))
     assert parts["retention"].lines[0].levels[-1].text == "100%"
