@@ -219,6 +219,16 @@ def draw_persona_maps() -> None:
     save_persona_map(draw_persona(result, "regular:advice", language="zh"), PICTURES / "persona.zh.png")
 
 
+def draw_chains() -> None:
+    """Draw the chain for the example of the English and the Chinese README."""
+    for suffix in LANGUAGE_SUFFIXES.values():
+        text = (ROOT / f"README{suffix}.md").read_text(encoding="utf-8")
+        example = ROOT / "build" / f"example{suffix}.yaml"
+        example.write_text(re.findall(r"```yaml.*?\n(.*?)```", text, re.DOTALL)[0], encoding="utf-8")
+        figure = run(load_scenario(example), steps=False).plot("chain")
+        save_persona_map(figure, PICTURES / f"chain{suffix}.png")
+
+
 def save_persona_map(figure: Figure, path: Path) -> None:
     """Save a persona map as a small image, 1,600 pixels wide."""
     image = io.BytesIO()
@@ -288,6 +298,7 @@ GROUPS = {
     "explore": draw_explore,
     "blueprint": draw_city_branch,
     "journey": draw_persona_maps,
+    "chain": draw_chains,
     "sketches": draw_sketches,
 }
 

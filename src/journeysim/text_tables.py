@@ -103,6 +103,11 @@ def format_paragraph_table(
     return lines
 
 
+def pad(text: str, width: int) -> str:
+    """Fill text with spaces, or cut it, to exactly ``width`` terminal columns."""
+    return set_cell_size(text, width)
+
+
 def truncate(text: str, width: int) -> str:
     """Shorten text to at most ``width`` terminal columns, ending with an ellipsis if it was cut."""
     return text if cell_len(text) <= width else set_cell_size(text, width - 1).rstrip() + "…"

@@ -5,12 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import product, zip_longest
 
-from rich.cells import cell_len, set_cell_size
-
 from journeysim.answer.short.answer import ShortAnswer
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _, join_sentences, translate_plural
-from journeysim.text_tables import COLUMN_GAP, DEFAULT_WIDTH, DataTable, truncate, wrap_text
+from journeysim.text_tables import (
+    COLUMN_GAP,
+    DEFAULT_WIDTH,
+    DataTable,
+    measure_display_width,
+    pad,
+    truncate,
+    wrap_text,
+)
 
 MAX_LINES = 32
 _MIN_LABEL_WIDTH, _MAX_HEADING_LINES = 26, 3
@@ -78,7 +84,7 @@ def _wrap_heading(name: str, width: int) -> list[str]:
     longest_word = max((len(word) for word in name.split() if word.isascii()), default=0)
     lines = wrap_text(name, "", max(width, min(longest_word, 2 * _HEADING_WIDTHS[0])))
     if len(lines) == 2 and not name.isascii():  # a single character would be left over too often
-        lines = min(wrap_text(name, "", min(width, cell_len(name) // 2 + 2)), lines, key=len)
+        lines = min(wrap_text(name, "", min(width, measure_display_width(name) // 2 + 2)), lines, key=len)
     if len(lines) > _MAX_HEADING_LINES:
         lines[1:-1] = [truncate(f"{lines[1]}…", width)]
     return lines
@@ -89,13 +95,16 @@ def _format_columns(table: DataTable, heading_width: int) -> tuple[list[str], li
     columns = []
     for at, name in [*enumerate(table.head)][2:]:
         cells = [row[at] for row in table.rows]
-        texts = [*_wrap_heading(name, max([heading_width, *map(cell_len, cells)])), *cells]
+        texts = [*_wrap_heading(name, max([heading_width, *map(measure_display_width, cells)])), *cells]
         # The mark hangs to the right, so that the digits stay aligned.
         texts = [text if text.endswith(UNCERTAIN_MARK) else f"{text} " for text in texts]
-        size = max(map(cell_len, texts)) + COLUMN_GAP - 1
-        columns.append([" " * (size - cell_len(text)) + text for text in reversed(texts)])
+        size = max(map(measure_display_width, texts)) + COLUMN_GAP - 1
+        columns.append([" " * (size - measure_display_width(text)) + text for text in reversed(texts)])
     lines = [
-        "".join(text or " " * cell_len(column[0]) for text, column in zip(texts, columns, strict=True))
+        "".join(
+            text or " " * measure_display_width(column[0])
+            for text, column in zip(texts, columns, strict=True)
+        )
         for texts in zip_longest(*columns)
     ][::-1]
     height = len(lines) - len(table.rows)
@@ -104,16 +113,16 @@ def _format_columns(table: DataTable, heading_width: int) -> tuple[list[str], li
 
 def _is_legible(table: DataTable, width: int) -> bool:
     heading, _figures = _format_columns(table, _HEADING_WIDTHS[-1])
-    return width - cell_len(heading[0]) > _MIN_LABEL_WIDTH
+    return width - measure_display_width(heading[0]) > _MIN_LABEL_WIDTH
 
 
 def _format_table(table: DataTable, width: int) -> list[str]:
     """Return the shortest layout. The links' headings are worth three lines, and uncut names more."""
     layouts = []
-    link_width = max((cell_len(row[0]) for row in table.rows), default=0) + COLUMN_GAP
+    link_width = max((measure_display_width(row[0]) for row in table.rows), default=0) + COLUMN_GAP
     for indent, heading_width in product((link_width, 0), _HEADING_WIDTHS):
         heading, figures = _format_columns(table, heading_width)
-        free = width - indent - cell_len(heading[0]) - 1
+        free = width - indent - measure_display_width(heading[0]) - 1
         lines = [*_add_labels(table, heading, figures, indent, max(free, _MIN_LABEL_WIDTH))]
         cost = len(lines) + 3 * (not indent) + 4 * "".join(heading).count("…")
         layouts.append((max(_MIN_LABEL_WIDTH - free, 0), cost, lines))
@@ -124,9 +133,9 @@ def _add_labels(
     table: DataTable, heading: Sequence[str], figures: Sequence[str], indent: int, free: int
 ) -> Iterator[str]:
     labels = [wrap_text(row[1], "    ", free) for row in table.rows]
-    size = max((cell_len(line) for label in labels for line in label), default=0) + 1
+    size = max((measure_display_width(line) for label in labels for line in label), default=0) + 1
     yield from ((" " * (indent + size) + line).rstrip() for line in heading)
     for row, label, cells in zip(table.rows, labels, figures, strict=True):
         ends = [*[""] * (len(label) - 1), cells]
         for link, line, end in zip_longest(row[:1], label, ends, fillvalue=""):
-            yield (set_cell_size(link, indent) + set_cell_size(line, size) + end).rstrip()
+            yield (pad(link, indent) + pad(line, size) + end).rstrip()

@@ -195,8 +195,8 @@ told_bad:
   floor: 50
   scopes: [all, month, source_touchpoint]
   base: customers_end
-  label: {en: "bad stories heard{place}", zh: "{place}听到的负面口碑"}
-  subject: {en: "the number of bad stories heard{place}", zh: "{place}听到的负面口碑"}
+  label: {en: "bad stories heard{place}", zh: "{place}听到负面口碑人次"}
+  subject: {en: "the number of bad stories heard{place}", zh: "{place}听到负面口碑人次"}
 told_good:
   link: word_of_mouth
   unit: yearly count
@@ -204,8 +204,8 @@ told_good:
   floor: 50
   scopes: [all, month]
   base: visits_per_day
-  label: {en: "good stories heard{place}", zh: "{place}听到的正面口碑"}
-  subject: {en: "the number of good stories heard{place}", zh: "{place}听到的正面口碑"}
+  label: {en: "good stories heard{place}", zh: "{place}听到正面口碑人次"}
+  subject: {en: "the number of good stories heard{place}", zh: "{place}听到正面口碑人次"}
 retained_fraction:
   link: retention
   unit: share

@@ -19,7 +19,7 @@ from journeysim.answer.short.verdict import describe_change
 from journeysim.answer.wording.figures import format_need, format_signed, quote_name
 from journeysim.answer.wording.phrases import describe_parameter, join_all
 from journeysim.answer.wording.sentences import TechnicalNote, phrase_findings
-from journeysim.language import _, capitalise, get_language, gettext_noop, join_sentences
+from journeysim.language import _, capitalise, gettext_noop, join_sentences
 from journeysim.text_tables import measure_display_width
 
 MAX_NOTES = 3
@@ -126,7 +126,7 @@ def _collect_findings(ranking: Ranking) -> dict[str, Finding]:
 
 
 def _quote_names(finding: Finding) -> Finding:
-    """Return a finding with users' names in quotation marks, which the Chinese templates already have."""
+    """Return a finding with users' names in quotation marks."""
 
     def quote(fact: object, key: str) -> object:
         if isinstance(fact, tuple) and type(fact) is tuple:
@@ -138,7 +138,7 @@ def _quote_names(finding: Finding) -> Finding:
         return quote_name(fact) if isinstance(fact, str) and key in _NAMING_FACTS else fact
 
     facts = {key: quote(fact, key) for key, fact in finding.facts.items() if key != "changes"}
-    return Finding(finding.kind, facts) if get_language() == "en" else finding
+    return Finding(finding.kind, facts)
 
 
 def _phrase_note(ranking: Ranking, finding: Finding, reader: OutputMedium) -> str:
@@ -148,11 +148,11 @@ def _phrase_note(ranking: Ranking, finding: Finding, reader: OutputMedium) -> st
             other=join_all([*map(quote_name, finding.facts.get("other", [""]))]),
             what=describe_parameter(finding.facts.get("what", "")),
         )
-    terms = ranking.decision.terms
-    if get_language() == "en":
-        terms = replace(terms, baseline=quote_name(terms.baseline))
+    terms = replace(ranking.decision.terms, baseline=quote_name(ranking.card.baseline.name))
     text, *more = phrase_findings([_quote_names(finding)], terms, reader)
     text = join_sentences([text, more[-1]]) if more else text  # a break-even ends with what it assumes
+    if finding.kind in ("backlog_clears", "backlog_remains") and ranking.options:
+        text = _("With {option}, {changes}").format(option=quote_name(ranking.subject), changes=text)
     summary = (isinstance(text, TechnicalNote) and text.finding) or re.split(r"(?<=\.) |(?<=。)", text)[0]
     if measure_display_width(text) > _MAX_NOTE_WIDTH and finding.kind not in ("no_effect", "delay_not_felt"):
         return _to_sentence(summary)
@@ -162,6 +162,7 @@ def _phrase_note(ranking: Ranking, finding: Finding, reader: OutputMedium) -> st
 
 def _to_sentence(text: str) -> str:
     """Capitalise a text and end it with a full stop, unless it ends in something to be copied."""
+    text = re.sub(r"([“”])\1", r"\1", text)  # many Chinese templates have quotation marks of their own
     return capitalise(text if text.endswith((".", "。", '"')) else add_full_stop(text))
 
 
@@ -199,7 +200,7 @@ def _describe_worse_off(ranking: Ranking, shown: set[MetricKey]) -> list[str]:
     text = _("Worse off with {option}: {groups}.").format(
         option=quote_name(subject), groups=_("; ").join(clauses)
     )
-    return [text] if clauses else []
+    return [_to_sentence(text)] if clauses else []
 
 
 def write_footer(ranking: Ranking) -> tuple[str, ...]:

@@ -200,7 +200,11 @@ def _describe_bottom_line(ranking: Ranking) -> list[_Clause]:
     money = [*(_describe_costs(ranking) if account.npv is None else _describe_npv(ranking))]
     is_argument = ranking.decision.metric and ranking.decision.verdict is not Verdict.KEEP
     if account.freed and (account.npv is None or is_argument):
-        text = _("frees {hours} staff hours a year").format(hours=f"{account.freed.hours:,.0f}")
+        first, *others = account.freed.groups
+        template = (
+            _("frees {hours} staff hours a year") if others else _("frees {hours} hours a year for {team}")
+        )
+        text = template.format(hours=f"{account.freed.hours:,.0f}", team=quote_name(format_need(first)))
         money.append(_Clause(1, text))
     # The good news comes first, so that the sentence turns only once.
     return sorted([*customers, *money], key=lambda clause: clause.sign < 0)

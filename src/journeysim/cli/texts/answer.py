@@ -63,7 +63,7 @@ def format_answer(run: Run, width: int = DEFAULT_WIDTH, *, in_full: bool = False
     above, commands = [""], capitalise_lines(_list_next_commands(run))
     if any(contains_message(note, EARLIER_VERSION_NOTE) for note in run.notes):
         restart_note = _("This run was started by an earlier version, so everything was simulated again.")
-        above[:0] = wrap_text(restart_note, "", width)
+        above += [*wrap_text(restart_note, "", width), ""]
     # Commands are not wrapped, so that users can copy them.
     if in_full:
         remarks = list_remarks(run, "terminal")

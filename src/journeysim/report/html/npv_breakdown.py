@@ -56,7 +56,8 @@ def explain_npv(card: Scorecard, option: OptionResult) -> str:
     rounded = card.get_gain_distribution(option).spread.round_to_precision().mean
     shown_cost, shown_npv = round(cost * factor, decimals), round(rounded * factor, decimals)
     # A programme's cost is stored as an annual mean, so its discounting is approximate.
-    period = _("Over 3 years, roughly") if get_programme_cost(option) else _("Over 3 years")
+    is_rough = get_programme_cost(option) or shown_npv != round(npv * factor, decimals)
+    period = _("Over 3 years, roughly") if is_rough else _("Over 3 years")
     amounts = _("{period}: income {income}, costs {costs}.").format(
         period=add_unit(period, unit),
         income=format_signed(shown_npv + shown_cost, decimals),
