@@ -25,7 +25,6 @@ from matplotlib import font_manager
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.axis import Axis
-from matplotlib.backends.backend_pdf import PdfPages
 from matplotlib.colors import LinearSegmentedColormap
 from matplotlib.figure import Figure
 from matplotlib.gridspec import SubplotSpec
@@ -228,6 +227,8 @@ def save_figure(figure: Figure, path: Path, *further_pages: Figure) -> None:
     # Matplotlib chooses fonts and the SVG text format when saving, not when drawing.
     with quiet_style():
         if further_pages:
+            from matplotlib.backends.backend_pdf import PdfPages  # slow import
+
             with PdfPages(buffer, metadata=_REPRODUCIBLE_METADATA[kind]) as pages:
                 for page in (figure, *further_pages):
                     pages.savefig(page)
