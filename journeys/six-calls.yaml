@@ -78,7 +78,7 @@ queues:                           # all conditions are assumptions
   help_line:
     patience: none                # assumption: customers with an open application stay on the line
     waiting_conditions: [alone, anxious]
-  adviser_list:                   # booked calls and meetings: nobody gives up, but a late start feels like a wait
+  adviser_list:                   # booked calls and meetings: nobody gives up, but a late start is a wait
     patience: none
     waiting_conditions: [occupied]
   call_list:

@@ -22,7 +22,7 @@ def test_referenced_files_exist(name: str) -> None:
 @pytest.mark.parametrize("name", ["README.md", "README.zh.md", "docs/index.md"])
 def test_a_front_page_shows_a_journey_and_a_small_animation(name):
     page = ROOT / name
-    still, moving = re.findall(r"!\[.+?\]\((.+?)\)", page.read_text(encoding="utf-8"))[:2]
+    still, moving = re.findall(r"!\[.+?\]\((.+?)\)", page.read_text(encoding="utf-8"))[1:3]
     assert "persona" in still
     assert (page.parent / moving).stat().st_size < 1_500_000
     with Image.open(page.parent / moving) as animation:

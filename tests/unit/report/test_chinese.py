@@ -63,7 +63,7 @@ def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
         drawn.extend(text.get_text() for text in figure.findobj(Text))
         return "data:,"
 
-    monkeypatch.setattr(journey_picture, "_encode_figure", read)
+    monkeypatch.setattr(journey_picture, "encode_svg", read)
     monkeypatch.setattr(Figure, "draw_without_rendering", lambda _figure: None)
     page = html5lib.parse(report_html(finished), namespaceHTMLElements=False)
     for element in page.iter("pre"):

@@ -172,6 +172,7 @@ def test_only_the_new_option_is_simulated(market, is_saved, simulated, tmp_path,
     out = tmp_path / "runs" if is_saved else None
     run(build({"Two": TWO}, market), out=out, steps=True)
     simulated.clear()
+    capsys.readouterr()  # the first run says where the cache is
     later = build({"Fast": FAST, "Renamed": TWO}, market)
     result = run(later, out=out, steps=True, progress=True)
     assert simulated == {"Fast": 2 if market is None else 4}
