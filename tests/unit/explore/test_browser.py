@@ -12,6 +12,7 @@ from PIL import Image
 from tests.support.commands import journeysim
 from tests.support.pages.explore_page import CASES_MAP, NO_MARKET_MAP, TINY_MAP, create_explorer, serve
 from tests.support.pages.small_lesson import small_lesson
+from tests.support.printed import read_row
 
 from journeysim.explore.live import LivePage
 from journeysim.explore.offline import build_offline_page
@@ -148,9 +149,9 @@ def test_page_shows_the_final_figures_and_copies_a_scenario_that_gives_them(
     page.get_by_role("button", name="Copied").wait_for()
     (tmp_path / "copied.yaml").write_text(page.evaluate("navigator.clipboard.readText()"), encoding="utf-8")
     done = journeysim("run", "copied.yaml", "--jobs", "1", folder=tmp_path, columns=200)
-    # A long name has a line of its own, above its figures.
-    row = rf"cut from 2 to 1\s.*{result.what_if.branch.service_level:.0%}.* [-−]{fewer}\b"
-    assert re.search(row, done.stdout)
+    assert read_row(done.stdout, "served within")[1] == f"{result.what_if.branch.service_level:.0%}"
+    before, after = map(int, read_row(done.stdout, "customers after"))
+    assert before - after == int(fewer)
 
 
 def test_scenario_is_shown_if_the_clipboard_is_unavailable(open_page, server, explorer):

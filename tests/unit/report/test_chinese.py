@@ -64,6 +64,7 @@ def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
         return "data:,"
 
     monkeypatch.setattr(journey_picture, "encode_svg", read)
+    monkeypatch.setattr("journeysim.report.figures.chain.encode_svg", read)
     monkeypatch.setattr(Figure, "draw_without_rendering", lambda _figure: None)
     page = html5lib.parse(report_html(finished), namespaceHTMLElements=False)
     for element in page.iter("pre"):

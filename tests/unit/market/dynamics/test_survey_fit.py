@@ -148,7 +148,8 @@ def test_answer_says_what_rests_on_the_survey_and_which_figures_are_out_of_reach
     assert "survey.warned_against_us (99%) was out of reach" in text
     assert "survey.new_customers_by_recommendation (95%) was out of reach" in text
     assert "survey.recommended_us" not in text
-    own, assumed = text.split("Still assumed")
+    details = " ".join(format_answer(run, in_full=True).split())
+    own, assumed = details.split("Still assumed")
     assert "how often customers talk" in own
     assert "how far a story persuades" in assumed
     assert {"recommended_us", "hazard_ratio"} <= {
