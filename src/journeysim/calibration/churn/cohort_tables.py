@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
 
 import numpy as np
 
@@ -20,30 +22,25 @@ _MAX_FIRST_AGE = 30
 """The largest number that can head the first column of ages without a unit."""
 
 
+@dataclass(frozen=True)
+class _CohortColumns:
+    """The positions of the columns that describe a cohort."""
+
+    cohort: int | None
+    segment: int | None
+    size: int | None
+    labels: Sequence[int]  # those that together name it
+
+
 def read_triangle(table: SheetTable) -> ChurnRecords | None:
     """Read a table with a row per cohort and a column per age or date; return None for other layouts."""
     columns = _find_axis(table)
     if not columns:
         return None
-    # Figures to the right of the ages are totals, unless the cohorts are named there too.
-    before = [at for at in range(len(table.header)) if at not in columns and table.sample_cells(at)]
-    before = [at for at in before if at < columns[0]] or before
-    cohort = table.find(
-        "cohort", lambda at: at in before and (table.has_dates(at) or not table.has_numbers(at))
-    )
-    if cohort is None and before:
-        cohort = next(filter(table.has_dates, before), before[0])
-        table.meanings[cohort] = lazy_format("cohort")
-    segment = table.find_segment()
-    others = [at for at in before if at not in table.meanings]
-    numeric = [at for at in others if table.has_numbers(at) and table.words[at]]
-    if (size := table.find("size", numeric.__contains__)) is None and max(numeric, default=0) > (cohort or 0):
-        size = numeric[-1]
-        table.meanings[size] = lazy_format("size of the cohort")
-    labels = [at for at in before if at in (cohort, segment) or not table.has_numbers(at)]
-    table.drop_totals(*labels)
+    about = _find_triangle_cohorts(table, columns)
+    table.drop_totals(*about.labels)
     table.keep_rows([any(re.search(r"\d", str(row[at])) for at in columns) for row in table.rows])
-    names = _join_labels(table, labels)
+    names = _join_labels(table, about.labels)
     # Totals by numbered month also form a grid, but its rows are kinds of figure.
     if re.search(f"{LEAVING_WORDS}|satisf|满意", normalise_heading(" ".join(names))) or not any(
         map(table.has_numbers, columns)
@@ -51,9 +48,9 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         return None
     grid = CohortGrid(
         names,
-        table.get_cells(cohort),
-        table.get_texts(segment),
-        table.read_numbers(size),
+        table.get_cells(about.cohort),
+        table.get_texts(about.segment),
+        table.read_numbers(about.size),
         [table.header[at] for at in columns],
         np.column_stack([table.read_numbers(at) for at in columns]),
         # Above dates of joining, a heading such as "cohort month" describes those and not the ages.
@@ -69,6 +66,33 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         columns,
     )
     return read_grid(table, grid)
+
+
+def _find_triangle_cohorts(table: SheetTable, columns: Sequence[int]) -> _CohortColumns:
+    """Find what describes the cohorts of a triangle, beside its ``columns`` of ages or dates."""
+    # Figures to the right of the ages are totals, unless the cohorts are named there too.
+    before = [at for at in range(len(table.header)) if at not in columns and table.sample_cells(at)]
+    before = [at for at in before if at < columns[0]] or before
+    cohort = table.find(
+        "cohort", lambda at: at in before and (table.has_dates(at) or not table.has_numbers(at))
+    )
+    if cohort is None and before:
+        cohort = next(filter(table.has_dates, before), before[0])
+        table.meanings[cohort] = lazy_format("cohort")
+    segment = table.find_segment()
+    size = _find_triangle_size(table, before, cohort)
+    labels = [at for at in before if at in (cohort, segment) or not table.has_numbers(at)]
+    return _CohortColumns(cohort, segment, size, labels)
+
+
+def _find_triangle_size(table: SheetTable, before: Sequence[int], cohort: int | None) -> int | None:
+    """Find the column of cohort sizes by its heading, or else take the last numbers after the cohort."""
+    others = [at for at in before if at not in table.meanings]
+    numeric = [at for at in others if table.has_numbers(at) and table.words[at]]
+    if (size := table.find("size", numeric.__contains__)) is None and max(numeric, default=0) > (cohort or 0):
+        size = numeric[-1]
+        table.meanings[size] = lazy_format("size of the cohort")
+    return size
 
 
 def _find_axis(table: SheetTable) -> list[int]:
@@ -104,22 +128,9 @@ def _join_labels(table: SheetTable, columns: Sequence[int]) -> list[str]:
 
 def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     """Read a table with a row for each cohort and age or date; return None for other layouts."""
-
-    def has_ages(at: int) -> bool:
-        cells = table.sample_cells(at)
-        ages = [age for age in map(parse_age, cells) if age is not None]
-        is_count = re.search(rf"{COUNT_WORDS}|{RATE_WORDS}|{LEAVING_WORDS}", table.words[at])
-        return len(ages) == len(cells) > 1 and min(ages) <= _MAX_FIRST_AGE and not is_count
-
-    def is_count(at: int) -> bool:
-        return table.has_numbers(at) and not re.search(rf"{RATE_WORDS}|retention", table.words[at])
-
-    def is_label(at: int) -> bool:
-        is_named = re.search(r"cohort|vintage|year|month|date|[年月期批]", table.words[at])
-        is_total = re.search(ROLES["start"][1], table.words[at])
-        return not table.has_numbers(at) or bool(is_named and not is_total and table.has_dates(at))
-
-    age, cohort = table.find("age", has_ages), table.find("cohort", is_label)
+    is_count = partial(_is_count, table)
+    age = table.find("age", partial(_has_ages, table))
+    cohort = table.find("cohort", partial(_is_cohort_label, table))
     axis = table.find("period", table.has_dates) if age is None and cohort is not None else age
     if axis is None or sum(parse_age(cell) is not None for cell in table.header) > 1:
         return None
@@ -127,31 +138,73 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     closed, segment = table.find("closed", is_count), table.find_segment()
     remaining = table.find("remaining", is_count)
     if cohort is None:
-        is_by_age = re.search(ROLES["age"][1], table.words[axis]) or 0 in map(
-            parse_age, table.sample_cells(axis)
-        )
-        if not (is_by_age or "age" in table.options.columns):
+        if not _is_by_age(table, axis):
             return None
-        if closed is not None and remaining is not None:
-            return _read_life_table(table, axis, remaining, closed, segment)
-        if (
-            rate := table.find("churn_rate", lambda at: not re.search(CUMULATIVE_WORDS, table.words[at]))
-        ) is not None:
-            return _read_life_table(table, axis, remaining, rate, segment)
+        if (leavers := _find_life_table_leavers(table, remaining, closed)) is not None:
+            return _read_life_table(table, axis, remaining, leavers, segment)
         if segment is None and not (
             remaining is not None and any(re.search(RATE_WORDS, words) for words in table.words)
         ):
             return None  # each column is a cohort
+    value, size = _choose_value_and_size(table, remaining, closed, size)
+    if value is None:
+        return None
+    about = _CohortColumns(cohort, segment, size, _list_label_columns(table, cohort, segment))
+    grid = _pivot_cohorts(table, about, axis, value)
+    return None if grid is None else read_grid(table, grid)
+
+
+def _has_ages(table: SheetTable, at: int) -> bool:
+    cells = table.sample_cells(at)
+    ages = [age for age in map(parse_age, cells) if age is not None]
+    is_count = re.search(rf"{COUNT_WORDS}|{RATE_WORDS}|{LEAVING_WORDS}", table.words[at])
+    return len(ages) == len(cells) > 1 and min(ages) <= _MAX_FIRST_AGE and not is_count
+
+
+def _is_count(table: SheetTable, at: int) -> bool:
+    return table.has_numbers(at) and not re.search(rf"{RATE_WORDS}|retention", table.words[at])
+
+
+def _is_cohort_label(table: SheetTable, at: int) -> bool:
+    is_named = re.search(r"cohort|vintage|year|month|date|[年月期批]", table.words[at])
+    is_total = re.search(ROLES["start"][1], table.words[at])
+    return not table.has_numbers(at) or bool(is_named and not is_total and table.has_dates(at))
+
+
+def _is_by_age(table: SheetTable, axis: int) -> bool:
+    """Return whether a column's heading, a value of 0 or the user says that it holds ages."""
+    return bool(
+        re.search(ROLES["age"][1], table.words[axis])
+        or 0 in map(parse_age, table.sample_cells(axis))
+        or "age" in table.options.columns
+    )
+
+
+def _find_life_table_leavers(table: SheetTable, remaining: int | None, closed: int | None) -> int | None:
+    """Find the column that says how many of those who reached each tenure then left, or what share."""
+    if closed is not None and remaining is not None:
+        return closed
+    return table.find("churn_rate", lambda at: not re.search(CUMULATIVE_WORDS, table.words[at]))
+
+
+def _choose_value_and_size(
+    table: SheetTable, remaining: int | None, closed: int | None, size: int | None
+) -> tuple[int | None, int | None]:
+    """Return the column that follows each cohort over time, and that of its size if this is another."""
     for role in ("remaining", "churn_rate"):
         remaining = table.find(role, table.has_numbers) if remaining is closed is None else remaining
     others = [at for at in range(len(table.header)) if at not in table.meanings and table.has_numbers(at)]
     if remaining is closed is None:
         remaining, size = (others[0], size) if len(others) == 1 else (size, None)
-    if (value := closed if remaining is None else remaining) is None:
-        return None
+    value = closed if remaining is None else remaining
     if closed not in (value, None):
         del table.meanings[closed]
-    labels = [
+    return value, size
+
+
+def _list_label_columns(table: SheetTable, cohort: int | None, segment: int | None) -> list[int]:
+    """List the columns of the cohort and the segment, and the unused columns of text."""
+    return [
         at
         for at in range(len(table.header))
         if at in (cohort, segment)
@@ -162,9 +215,13 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
             and not table.has_dates(at)
         )
     ]
-    table.drop_totals(axis, *labels)
+
+
+def _pivot_cohorts(table: SheetTable, about: _CohortColumns, axis: int, value: int) -> CohortGrid | None:
+    """Arrange the values with a row per cohort and a column per period, or return None if they form none."""
+    table.drop_totals(axis, *about.labels)
     table.keep_rows([cell is not None for cell in table.get_cells(axis)])
-    names, cells = _join_labels(table, labels), table.get_cells(axis)
+    names, cells = _join_labels(table, about.labels), table.get_cells(axis)
     rows = {name: at for at, name in enumerate(dict.fromkeys(names))}
     columns = {cell: at for at, cell in enumerate(dict.fromkeys(cells))}
     if len(rows) > len(names) * 2 / 3:
@@ -177,12 +234,18 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     values = np.full((len(rows), len(columns)), np.nan)
     values[*np.transpose(places)] = table.read_numbers(value)
     tops = [*map(names.index, rows)]
-    joined, segments = table.get_cells(cohort), table.get_texts(segment)
-    grid = CohortGrid(
-        [*rows], [joined[at] for at in tops], [segments[at] for at in tops], table.read_numbers(size)[tops],
-        [*columns], values, table.header[axis], table.words[value], [value],
-    )  # fmt: skip
-    return read_grid(table, grid)
+    joined, segments = table.get_cells(about.cohort), table.get_texts(about.segment)
+    return CohortGrid(
+        [*rows],
+        [joined[at] for at in tops],
+        [segments[at] for at in tops],
+        table.read_numbers(about.size)[tops],
+        [*columns],
+        values,
+        table.header[axis],
+        table.words[value],
+        [value],
+    )
 
 
 def _read_life_table(

@@ -71,8 +71,43 @@ class _Spells:
     until: date | None = None
 
 
+@dataclass(frozen=True)
+class _CustomerColumns:
+    """The positions of the columns that say how long customers stayed and whether they left."""
+
+    joined: int | None
+    left: int | None
+    tenure: int | None
+    entry: int | None  # the tenure at which observation began
+    flag: int | None
+    means_leaving: bool | None  # whether a yes under ``flag`` means that the customer left
+    ids: int | None
+    has_dates: bool  # whether the dates are read instead of the tenures
+
+
 def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     """Read a table with a row per customer or per group of like customers; return None for other layouts."""
+    columns = _find_customer_columns(table)
+    if columns is None:
+        return None
+    if not columns.has_dates and columns.tenure is None:
+        if columns.flag is not None and _is_customer_list(table, columns.flag, columns.means_leaving):
+            raise _explain_missing_tenure(table)
+        return None
+    _release_unused_times(table, columns)
+    segment = table.find_segment()
+    count = table.find("count", lambda at: columns.ids is None and table.has_numbers(at))
+    time, left = (columns.joined, columns.left) if columns.has_dates else (columns.tenure, None)
+    table.drop_totals(time, columns.flag, columns.ids, segment if count is not None else None)
+    _drop_incomplete(table, time, columns.flag, columns.means_leaving, left)
+    if not table.rows:
+        return None
+    spells, counts = _read_spells(table, columns, count)
+    return _build_records(table, spells, counts, columns.ids, segment)
+
+
+def _find_customer_columns(table: SheetTable) -> _CustomerColumns | None:
+    """Find the columns of a customer list, or return None if nothing says who left."""
     joined = table.find("joined", table.has_dates)
     left = table.find("left", table.has_dates)
     flag, means_leaving = _find_flag(table)
@@ -92,31 +127,30 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     has_dates = None not in (joined, left) and (
         tenure is None or (has_open_ends and entry is None and _are_dates_clean(table, joined, left))
     )
-    if not has_dates and tenure is None:
-        if flag is not None and _is_customer_list(table, flag, means_leaving):
-            raise _explain_missing_tenure(table)
-        return None
-    unused = (tenure,) if has_dates else (joined,) if flag is None else (joined, left)
+    return _CustomerColumns(joined, left, tenure, entry, flag, means_leaving, ids, has_dates)
+
+
+def _release_unused_times(table: SheetTable, columns: _CustomerColumns) -> None:
+    """Mark the tenures as unused if the dates are read, and otherwise the dates that are not needed."""
+    dates = (columns.joined,) if columns.flag is None else (columns.joined, columns.left)
+    unused = (columns.tenure,) if columns.has_dates else dates
     table.meanings = {at: how for at, how in table.meanings.items() if at not in unused}
-    segment = table.find_segment()
-    count = table.find("count", lambda at: ids is None and table.has_numbers(at))
-    table.drop_totals(joined if has_dates else tenure, flag, ids, segment if count is not None else None)
-    _drop_incomplete(table, joined if has_dates else tenure, flag, means_leaving, left if has_dates else None)
-    if not table.rows:
-        return None
+
+
+def _read_spells(
+    table: SheetTable, columns: _CustomerColumns, count: int | None
+) -> tuple[_Spells, FloatArray]:
+    """Return each row's time as a customer, and the number of customers for whom it stands."""
     has_left = (
-        _read_flags(table, flag, means_leaving)
-        if flag is not None and not has_dates
-        else _find_leavers(table, left, flag, means_leaving)
+        _read_flags(table, columns.flag, columns.means_leaving)
+        if columns.flag is not None and not columns.has_dates
+        else _find_leavers(table, columns.left, columns.flag, columns.means_leaving)
     )
     counts = np.ones(len(table.rows)) if count is None else np.nan_to_num(table.read_numbers(count))
     table.refuse_rows(count, counts < 0, gettext_noop("row {}: a count of 0 or more is required"))
-    spells = (
-        _read_dates(table, joined, left, has_left, counts)
-        if has_dates or tenure is None
-        else _read_tenures(table, tenure, entry, has_left)
-    )
-    return _build_records(table, spells, counts, ids, segment)
+    if columns.has_dates or columns.tenure is None:
+        return _read_dates(table, columns.joined, columns.left, has_left, counts), counts
+    return _read_tenures(table, columns.tenure, columns.entry, has_left), counts
 
 
 def _is_customer_list(table: SheetTable, flag: int, means_leaving: bool | None) -> bool:

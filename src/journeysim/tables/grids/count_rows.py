@@ -159,13 +159,8 @@ def pivot_rows(
         (at, day_by_row) for at, column in enumerate(columns) if (day_by_row := parse_day_headers(column))
     )
     for day_at, day_by_row in islice(dated, _MAX_COLUMNS_TRIED):
-        # Skip any title above the table that also contains a date.
-        first_row = next((row for row in day_by_row if any(is_number(column[row]) for column in columns)), 0)
-        headings = _find_headings(columns, first_row)
-        for time_at, minutes in islice(_find_time_columns(columns, headings), _MAX_COLUMNS_TRIED):
-            row_times = _combine_days_and_times(columns[day_at], day_by_row, minutes)
-            if time_at == day_at or len({minute for _, minute in row_times.values()}) < 2:
-                continue
+        headings = _find_headings(columns, _find_first_data_row(columns, day_by_row))
+        for time_at, row_times in _iter_row_times(columns, headings, day_at, day_by_row):
             others = {at: column for at, column in enumerate(columns) if at not in (day_at, time_at)}
             counts = _find_count_columns(others, headings, row_times)
             is_text = not any(is_number(columns[time_at][row]) for row in row_times)
@@ -176,15 +171,8 @@ def pivot_rows(
                     repeated = repeated or min(row_times.values())[0]
                     break  # do not fall back to a column of counts as the time
             elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
-                texts = [
-                    headings[at] or f"#{at + 1}"
-                    for at, column in others.items()
-                    if any(column) and column not in counts.values()
-                ]
-                rows = (row for at, row in enumerate(zip(*transposed, strict=True)) if at not in row_times)
-                remarks = preview_rows(
-                    row for row in rows if not (any(map(is_number, row)) or {*row} <= {None, *headings})
-                )
+                texts = _name_unused_columns(others, headings, counts)
+                remarks = _list_remarks(transposed, headings, row_times)
                 return replace(
                     _pivot(columns, counts, row_times, fill_value, choose), unused=[*texts, *remarks]
                 )
@@ -192,6 +180,38 @@ def pivot_rows(
         hint = "keep only the rows of one branch, or add the rows up"
         raise DataFileError("file", "several rows have the same day and time", format_day(repeated), hint)
     return None
+
+
+def _find_first_data_row(columns: Sequence[Cells], dated_rows: Collection[int]) -> int:
+    """Return the first dated row with a number, skipping any title that also contains a date."""
+    return next((row for row in dated_rows if any(is_number(column[row]) for column in columns)), 0)
+
+
+def _iter_row_times(
+    columns: Sequence[Cells], headings: Sequence[str], day_at: int, day_by_row: Mapping[int, date]
+) -> Iterator[tuple[int, RowTimes]]:
+    """Yield each column that could hold the times of day, with the day and time that it gives each row."""
+    for time_at, minutes in islice(_find_time_columns(columns, headings), _MAX_COLUMNS_TRIED):
+        row_times = _combine_days_and_times(columns[day_at], day_by_row, minutes)
+        if time_at != day_at and len({minute for _, minute in row_times.values()}) > 1:
+            yield time_at, row_times
+
+
+def _name_unused_columns(
+    columns: Mapping[int, Cells], headings: Sequence[str], counts: Mapping[str, Cells]
+) -> list[str]:
+    """Name the columns that hold something other than counts."""
+    return [
+        headings[at] or f"#{at + 1}"
+        for at, column in columns.items()
+        if any(column) and column not in counts.values()
+    ]
+
+
+def _list_remarks(columns: Sequence[Cells], headings: Sequence[str], row_times: RowTimes) -> list[str]:
+    """List the rows that hold neither a time, numbers nor headings."""
+    rows = (row for at, row in enumerate(zip(*columns, strict=True)) if at not in row_times)
+    return preview_rows(row for row in rows if not (any(map(is_number, row)) or {*row} <= {None, *headings}))
 
 
 def _pivot(

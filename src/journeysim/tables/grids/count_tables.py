@@ -254,36 +254,57 @@ def _build_grid(table: DayColumnTable) -> CountGrid | None:
 
     Return None if the table does not hold counts.
     """
-    (head, *rows), days = table.rows, table.days
-    first, columns_of = min(days), Counter(days.values())
-    duplicate = next((at for at, day in days.items() if columns_of[day] > 1), None)
-    counts: dict[date, dict[int, float]] = {day: {} for day in days.values()}
-    omitted = [
-        lazy_format("column {}", at + 1) if cell is None else str(format_cell(cell))
-        for at, cell in enumerate(head)
-        if at > first and at not in days and (cell is not None or any(is_number(row[at]) for row in rows))
-    ]
-    unknown: list[tuple[date, int]] = []
-    minutes: list[int] = []
-    for row in rows:
+    read = _read_count_rows(table)
+    if read is None or len(read.minutes) < 2:
+        return None
+    minutes = read.minutes
+    _refuse_duplicates(table, minutes)
+    offsets = dict.fromkeys(find_afternoon_times(minutes), MINUTES_PER_DAY // 2)
+    slot = min(b - a for a, b in pairwise(sorted(minute + offsets.get(minute, 0) for minute in minutes)))
+    offsets = offsets or dict.fromkeys(_find_times_after_midnight(minutes), MINUTES_PER_DAY)
+    since = {minute: minute + offsets.get(minute, 0) for minute in minutes}
+    return CountGrid(
+        {
+            day: {since[minute]: count for minute, count in numbers.items()}
+            for day, numbers in read.counts.items()
+        },
+        slot,
+        (*_name_omitted_columns(table), *read.omitted, *table.omitted),
+        tuple((day, since[minute]) for day, minute in read.unknown),
+        notes=table.notes,
+        unused=table.unused,
+    )
+
+
+class _CountRows(NamedTuple):
+    """The rows of a table of counts, with their times as written."""
+
+    minutes: list[int]
+    counts: dict[date, dict[int, float]]
+    unknown: list[tuple[date, int]]  # the day and time of each empty cell
+    omitted: list[str]  # the rows without a time
+
+
+def _read_count_rows(table: DayColumnTable) -> _CountRows | None:
+    """Read each row's time and counts, or return None if a date stands in place of a count."""
+    first = min(table.days)
+    read = _CountRows([], {day: {} for day in table.days.values()}, [], [])
+    for row in table.rows[1:]:
         # The label cells can include row numbers or totals, so prefer text to numbers as the time.
         labels = sorted((cell for cell in row[:first] if cell is not None), key=is_number)
-        edge = labels[0] if labels else None
         minute = next((minute for cell in labels if (minute := parse_time_cell(cell)) is not None), None)
         if minute is None:
-            omitted += (
-                [str(format_cell(edge))]
-                if edge is not None
-                else preview_rows([row] * any(map(is_number, row)))
+            read.omitted.extend(
+                [str(format_cell(labels[0]))] if labels else preview_rows([row] * any(map(is_number, row)))
             )
             continue
-        minutes.append(minute)
-        for at, day in days.items():
+        read.minutes.append(minute)
+        for at, day in table.days.items():
             cell = row[at]
             if cell is None or str(cell).lower() in NULL_MARKERS:
-                unknown.append((day, minute))
+                read.unknown.append((day, minute))
             elif isinstance(cell, int | float) and cell >= 0:
-                counts[day][minute] = float(cell)
+                read.counts[day][minute] = float(cell)
             elif parse_day_headers([cell]):
                 return None
             else:
@@ -294,25 +315,28 @@ def _build_grid(table: DayColumnTable) -> CountGrid | None:
                     str(format_cell(cell)),
                     hint,
                 )
-    if len(minutes) < 2:
-        return None
+    return read
+
+
+def _refuse_duplicates(table: DayColumnTable, minutes: Sequence[int]) -> None:
+    """Refuse a table in which a day or a time appears twice."""
+    head, columns_of = table.rows[0], Counter(table.days.values())
+    duplicate = next((at for at, day in table.days.items() if columns_of[day] > 1), None)
     if duplicate is not None:
         hint = "write dates with their year, or use one column per weekday"
         raise DataFileError("file", "two columns have the same day", str(format_cell(head[duplicate])), hint)
     if len(set(minutes)) < len(minutes):
         raise DataFileError("file", "two rows have the same time", "", "keep only one of them")
-    offsets = dict.fromkeys(find_afternoon_times(minutes), MINUTES_PER_DAY // 2)
-    slot = min(b - a for a, b in pairwise(sorted(minute + offsets.get(minute, 0) for minute in minutes)))
-    offsets = offsets or dict.fromkeys(_find_times_after_midnight(minutes), MINUTES_PER_DAY)
-    since = {minute: minute + offsets.get(minute, 0) for minute in minutes}
-    return CountGrid(
-        {day: {since[minute]: count for minute, count in numbers.items()} for day, numbers in counts.items()},
-        slot,
-        (*omitted, *table.omitted),
-        tuple((day, since[minute]) for day, minute in unknown),
-        notes=table.notes,
-        unused=table.unused,
-    )
+
+
+def _name_omitted_columns(table: DayColumnTable) -> list[str]:
+    """Name the columns after the first day that have a heading or numbers, but no day."""
+    (head, *rows), days, first = table.rows, table.days, min(table.days)
+    return [
+        lazy_format("column {}", at + 1) if cell is None else str(format_cell(cell))
+        for at, cell in enumerate(head)
+        if at > first and at not in days and (cell is not None or any(is_number(row[at]) for row in rows))
+    ]
 
 
 def _find_times_after_midnight(minutes: Sequence[int]) -> Collection[int]:

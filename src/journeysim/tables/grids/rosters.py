@@ -7,7 +7,7 @@ import unicodedata
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from datetime import date
 from itertools import accumulate, pairwise
 from typing import NamedTuple
@@ -165,30 +165,28 @@ def count_on_duty(rows: Iterable[RosterRow]) -> OnDuty:
     }
 
 
+@dataclass(frozen=True)
+class _RosterLayout:
+    """The rows of a sheet, divided by where they stand in relation to a roster."""
+
+    days: Mapping[int, date]  # by column
+    header: Sequence[Sequence[Cell]]  # the row of days, after the row above it if there is one
+    labelled: Sequence[Sequence[Cell]]  # the roster's rows that have a label before the first day
+    outside: Sequence[Sequence[Cell]]  # all other rows that are not empty, apart from the row of days
+
+
 def _parse_roster(table: Sequence[Sequence[Cell]], notes: Sequence[Sequence[Cell]]) -> CountGrid | None:
     """Return each person's working hours and what was not used, or None if the table is not a roster."""
-    heads = [_parse_header_days(table, at) for at in range(len(table))]
-    days = max(heads, key=len, default={})
-    if len(days) < 2 or len(set(days.values())) < len(days):
+    layout = _locate_roster(table)
+    if layout is None:
         return None
-    top = heads.index(days)
-    # Other dates head another table, such as the next week's, whose rows are no further people.
-    end = next((at for at in range(top + 2, len(table)) if _are_other_dates(heads[at], days)), len(table))
-    below = [row for row in table[top + 1 : end] if any(row[: min(days)])]
-    names = {str(row[at]).strip() for row in below for at in days if isinstance(row[at], str)} - {""}
+    days = layout.days
+    names = {str(row[at]).strip() for row in layout.labelled for at in days if isinstance(row[at], str)} - {
+        ""
+    }
     shift_hours = _parse_legend(notes, names)
-    people, unknown = [], dict[str, None]()
-    below = [row for row in below if not _is_legend(row, shift_hours)]
-    for row, team in zip(below, find_row_teams(table[max(top - 1, 0) : top + 1], below, days), strict=True):
-        hours_by_day = {day: _parse_hours_cell(row[at], shift_hours) for at, day in days.items()}
-        unknown |= {str(row[at]).strip(): None for at, day in days.items() if hours_by_day[day] is None}
-        labels = tuple(cell.strip() for cell in row[: min(days)] if isinstance(cell, str) and cell.strip())
-        leave = frozenset(
-            day for at, day in days.items() if not hours_by_day[day] and _is_leave(row[at], notes)
-        )
-        people.append(
-            RosterRow(labels, {day: hours or () for day, hours in hours_by_day.items()}, leave, team)
-        )
+    rows = [row for row in layout.labelled if not _is_legend(row, shift_hours)]
+    people, unknown = _read_people(layout, rows, shift_hours, notes)
     if any(parse_time_of_day(name) is not None for name in unknown):
         return None
     if unknown:
@@ -198,27 +196,73 @@ def _parse_roster(table: Sequence[Sequence[Cell]], notes: Sequence[Sequence[Cell
         raise DataFileError("file", "the hours of a shift are not defined", ", ".join(unknown), hint)
     if not any(any(row.hours.values()) for row in people):
         return None
-    unlabelled = [row for row in table[top + 1 : end] if not any(row[: min(days)])]
-    outside = [
-        row
-        for row in (*table[:top], *unlabelled, *table[end:])
-        if any(row) and not _is_legend(row, shift_hours)
-    ]
-    shifts = preview_rows(
-        row for row in outside if any(_SPAN.fullmatch(str(cell)) or cell in shift_hours for cell in row)
+    outside = [row for row in layout.outside if not _is_legend(row, shift_hours)]
+    shifts = preview_rows(row for row in outside if _has_shifts(row, shift_hours))
+    known = {*shifts, *preview_rows([row.team] for row in people)}
+    return CountGrid(
+        {}, 1, tuple(shifts), (), tuple(people), unused=_list_unused(layout, rows, outside, known)
     )
+
+
+def _locate_roster(table: Sequence[Sequence[Cell]]) -> _RosterLayout | None:
+    """Find the row with the most days and the rows that it heads, or None if there is no such row."""
+    heads = [_parse_header_days(table, at) for at in range(len(table))]
+    days = max(heads, key=len, default={})
+    if len(days) < 2 or len(set(days.values())) < len(days):
+        return None
+    top = heads.index(days)
+    # Other dates head another table, such as the next week's, whose rows are no further people.
+    end = next((at for at in range(top + 2, len(table)) if _are_other_dates(heads[at], days)), len(table))
+    labelled = [row for row in table[top + 1 : end] if any(row[: min(days)])]
+    unlabelled = [row for row in table[top + 1 : end] if not any(row[: min(days)])]
+    outside = [*filter(any, (*table[:top], *unlabelled, *table[end:]))]
+    return _RosterLayout(days, table[max(top - 1, 0) : top + 1], labelled, outside)
+
+
+def _read_people(
+    layout: _RosterLayout,
+    rows: Sequence[Sequence[Cell]],
+    shift_hours: Mapping[str, list[Span]],
+    notes: Sequence[Sequence[Cell]],
+) -> tuple[list[RosterRow], list[str]]:
+    """Return each row's hours, leave and team, and the names of the shifts that are not defined."""
+    days = layout.days
+    people, unknown = [], dict[str, None]()
+    for row, team in zip(rows, find_row_teams(layout.header, rows, days), strict=True):
+        hours_by_day = {day: _parse_hours_cell(row[at], shift_hours) for at, day in days.items()}
+        unknown |= {str(row[at]).strip(): None for at, day in days.items() if hours_by_day[day] is None}
+        labels = tuple(cell.strip() for cell in row[: min(days)] if isinstance(cell, str) and cell.strip())
+        leave = frozenset(
+            day for at, day in days.items() if not hours_by_day[day] and _is_leave(row[at], notes)
+        )
+        people.append(
+            RosterRow(labels, {day: hours or () for day, hours in hours_by_day.items()}, leave, team)
+        )
+    return people, [*unknown]
+
+
+def _has_shifts(row: Sequence[Cell], shifts: Collection[str]) -> bool:
+    return any(_SPAN.fullmatch(str(cell)) or cell in shifts for cell in row)
+
+
+def _list_unused(
+    layout: _RosterLayout,
+    rows: Sequence[Sequence[Cell]],
+    outside: Sequence[Sequence[Cell]],
+    known: Collection[str],
+) -> list[str]:
+    """List a roster's further columns, totals and remarks, apart from the rows that are ``known``."""
+    days = layout.days
     # Numbers are no shifts, and a row without any is a total, a remark or the heading of a team.
     totals = (
-        row for row in below if any(is_number(row[at]) for at in days) or not any(row[at] for at in days)
+        row for row in rows if any(is_number(row[at]) for at in days) or not any(row[at] for at in days)
     )
     columns = [
         str(format_cell(cell))
-        for at, cell in enumerate(table[top])
+        for at, cell in enumerate(layout.header[-1])
         if cell and at > min(days) and at not in days
     ]
-    known = {*shifts, *preview_rows([row.team] for row in people)}
-    remarks = [text for text in preview_rows([*outside, *totals]) if text not in known]
-    return CountGrid({}, 1, tuple(shifts), (), tuple(people), unused=[*columns, *remarks])
+    return [*columns, *(text for text in preview_rows([*outside, *totals]) if text not in known)]
 
 
 def _are_other_dates(head: Mapping[int, date], days: Mapping[int, date]) -> bool:

@@ -214,25 +214,38 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
     if has_date_column:
         sample = normalise_dotted_times(sample)
     times = parse_times(sample)
-    is_number = column.dtype.is_numeric() or (
-        column.dtype == pl.String and sample.str.contains(r"^-?\d+(\.\d+)?$").sum() > len(sample) / 2
-    )
-    if is_number:
-        possible: set[ContentKind] = {"length", "name"}
-        if has_date_column and parse_times(sample, has_date_column=True) is not None:
-            possible |= {"moment", "day"} if times is not None and times.kind == "day" else {"moment"}
-        elif times is not None and times.kind != "clock" and times.local.null_count() < len(sample) / 2:
-            # No duration is as large as a timestamp counted from 1970 or 1900.
-            possible = {"name", "moment"} if times.kind == "moment" else {*possible, times.kind}
-        return possible
+    if _are_mostly_numbers(sample, column.dtype):
+        return _infer_number_kinds(sample, times, has_date_column=has_date_column)
     if times is None or _are_mostly_names(sample, times):
         return (
             {"length"}
             if column.dtype == pl.String and parse_durations_with_units(sample) is not None
             else {"name"}
         )
-    if times.kind != "clock":
-        return {times.kind}
+    return _infer_clock_kinds(sample, times, column.dtype) if times.kind == "clock" else {times.kind}
+
+
+def _are_mostly_numbers(sample: pl.Series, dtype: pl.DataType) -> bool:
+    return dtype.is_numeric() or (
+        dtype == pl.String and sample.str.contains(r"^-?\d+(\.\d+)?$").sum() > len(sample) / 2
+    )
+
+
+def _infer_number_kinds(
+    sample: pl.Series, times: ParsedTimes | None, *, has_date_column: bool
+) -> set[ContentKind]:
+    """Infer what plain numbers could be, given how they read as ``times``."""
+    possible: set[ContentKind] = {"length", "name"}
+    if has_date_column and parse_times(sample, has_date_column=True) is not None:
+        possible |= {"moment", "day"} if times is not None and times.kind == "day" else {"moment"}
+    elif times is not None and times.kind != "clock" and times.local.null_count() < len(sample) / 2:
+        # No duration is as large as a timestamp counted from 1970 or 1900.
+        possible = {"name", "moment"} if times.kind == "moment" else {*possible, times.kind}
+    return possible
+
+
+def _infer_clock_kinds(sample: pl.Series, times: ParsedTimes, dtype: pl.DataType) -> set[ContentKind]:
+    """Infer whether values such as 04:30 are times of day or durations, or could be either."""
     # Midnight is a placeholder for "never" or for a missing time.
     by_day = times.local.filter(times.local.dt.time() != time())
     if by_day.is_empty():
@@ -240,7 +253,7 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
     hours = float(by_day.dt.hour().median())  # type: ignore[arg-type]
     if hours < _MAX_DURATION_H:
         return {"length"}
-    has_seconds = column.dtype != pl.String or bool(sample.str.contains(r"(?i):\d+:|[ap]\.?m").any())
+    has_seconds = dtype != pl.String or bool(sample.str.contains(r"(?i):\d+:|[ap]\.?m").any())
     return {"moment"} if hours >= MIN_TIME_OF_DAY_H and has_seconds else {"moment", "length"}
 
 

@@ -335,23 +335,11 @@ class LogFileReader:
             key for key, name in self._columns.items() if name not in cells.columns
         )
         self.names = names = self.find_columns(cells)
-        for key, name in names.items():
-            if name not in cells.columns:
-                hint = suggest_name(name, cells.columns)
-                self.faults.append(
-                    DataFileError(key, "the data file has no such column", preview_value(name), hint)
-                )
-        if self.faults:
-            raise self.faults.pop()
+        self._check_columns_exist(names)
         self._check_required_column(names)
         rows = lazy_format("{}: {:,} rows", self.file.shown, cells.height)
         self.notes.append(lazy_format("{}, {}", rows, self.table.form) if self.table.form else rows)
-        raw = {key: cells[names[key]] for key in (*self._layout.time_roles, "day") if key in names}
-        if "day" in raw:
-            raw |= {key: normalise_dotted_times(column) for key, column in raw.items() if key != "day"}
-            if raw["day"].null_count() > MAX_MISSING_TIME_SHARE * cells.height:
-                # Some reports write the date only in the first row of each day.
-                raw["day"] = raw["day"].fill_null(strategy="forward")
+        raw = self._prepare_time_columns(names)
         wanted = {key: column for key, column in raw.items() if key in self._times or key == "day"}
         parsed = self._parse_timestamps(wanted, self._infer_date_order(wanted, order))
         unreadable = self._flag_unreadable(parsed)
@@ -366,6 +354,36 @@ class LogFileReader:
         }
         columns = [column.alias(key) for key, column in (others | parsed).items()]
         frame = pl.DataFrame([pl.int_range(cells.height, eager=True).alias("row"), *columns])
+        self._note_other_columns(names, others)
+        self._check_missing_times(frame)
+        ragged = pl.col("row").is_in(list(self.table.ragged)) if self.table.ragged else pl.lit(value=False)
+        return frame.with_columns(ragged=ragged, unread=self._unflag_totals(unreadable, raw, frame))
+
+    def _check_columns_exist(self, names: Mapping[str, str]) -> None:
+        cells = self.table.cells
+        for key, name in names.items():
+            if name not in cells.columns:
+                hint = suggest_name(name, cells.columns)
+                self.faults.append(
+                    DataFileError(key, "the data file has no such column", preview_value(name), hint)
+                )
+        if self.faults:
+            raise self.faults.pop()
+
+    def _prepare_time_columns(self, names: Mapping[str, str]) -> dict[str, pl.Series]:
+        """Return the columns of times and dates by role, ready to be parsed."""
+        cells = self.table.cells
+        raw = {key: cells[names[key]] for key in (*self._layout.time_roles, "day") if key in names}
+        if "day" in raw:
+            raw |= {key: normalise_dotted_times(column) for key, column in raw.items() if key != "day"}
+            if raw["day"].null_count() > MAX_MISSING_TIME_SHARE * cells.height:
+                # Some reports write the date only in the first row of each day.
+                raw["day"] = raw["day"].fill_null(strategy="forward")
+        return raw
+
+    def _note_other_columns(self, names: Mapping[str, str], others: Collection[str]) -> None:
+        """Note the columns of the roles in ``others``, which hold no times, and what is left out."""
+        cells = self.table.cells
         listed = {line.args[0] for line in self.notes if isinstance(line, LazyMessage) and line.args}
         self.notes += [
             lazy_format("{}: column {}", lazy_format(key), names[key]) for key in others if key not in listed
@@ -381,18 +399,16 @@ class LogFileReader:
                 "any of them"
             )
             self.notes.append(lazy_format(note, len(skipped), skipped[0]))
-        self._check_missing_times(frame)
-        ragged = pl.col("row").is_in(list(self.table.ragged)) if self.table.ragged else pl.lit(value=False)
-        if (
-            (first := self._layout.required_role) in raw
-            and first in frame.columns
-            and raw[first].dtype == pl.String
-        ):
-            # A plain number in the required time column is a total, not an unreadable time.
-            unreadable &= ~(
-                frame[first].is_null() & raw[first].str.contains(r"^[\d.]{1,7}$").fill_null(value=False)
-            )
-        return frame.with_columns(ragged=ragged, unread=unreadable)
+
+    def _unflag_totals(
+        self, unreadable: pl.Series, raw: Mapping[str, pl.Series], frame: pl.DataFrame
+    ) -> pl.Series:
+        """Clear the flag of rows with a plain number in the required time column, which is a total."""
+        role = self._layout.required_role
+        if role not in raw or role not in frame.columns or raw[role].dtype != pl.String:
+            return unreadable
+        is_number = raw[role].str.contains(r"^[\d.]{1,7}$").fill_null(value=False)
+        return unreadable & ~(frame[role].is_null() & is_number)
 
     def _check_required_column(self, names: Mapping[str, str]) -> None:
         """Raise `DataFileError` if a log file lacks an essential column, such as the arrival time."""

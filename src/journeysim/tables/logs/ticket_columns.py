@@ -104,44 +104,14 @@ class TicketColumnMatcher:
         self.by_role, self.proposal = dict(given), dict[str, str]()
         unassigned = [name for name in cells.columns if name not in given.values()]
         self._normalised = {name: normalise_name(name) for name in unassigned}
-        has_day = "day" in given or any(
-            find_longest_word(self._normalised[name], self._words["day"])
-            and "day" in infer_content_kinds(cells[name])
-            for name in unassigned
-        )
-        self._content_kinds = {
-            name: infer_content_kinds(cells[name], has_date_column=has_day) for name in unassigned
-        }
-        duration_words = [word for length in DURATION_ROLES for word in self._words[length]]
-        self._serial = {
-            name
-            for name in unassigned
-            if not (infer_unit_seconds(name) or _DURATION_NAME.search(self._normalised[name]))
-            and not find_longest_word(self._normalised[name], self._words["wait"])
-            and are_serial_numbers(cells[name])
-        }
-        for name in unassigned:
-            if _NON_DURATION_NAME.search(self._normalised[name]):
-                self._content_kinds[name].discard("length")
-            elif infer_unit_seconds(name) and find_longest_word(self._normalised[name], duration_words):
-                self._content_kinds[name].discard("moment")  # Treatment_Time_Min is not a time of day
-            elif name in self._serial:
-                self._content_kinds[name].discard("length")
-            if "length" in self._content_kinds[name] and _DURATION_NAME.search(self._normalised[name]):
-                self._content_kinds[name].discard("name")
+        self._content_kinds = self._infer_content_kinds(unassigned)
+        self._serial = {name for name in unassigned if self._is_serial(name)}
+        self._narrow_content_by_headings()
         self._keywords = {name: self._find_keyword(name) for name in unassigned}
         self.unassigned = unassigned.copy()
         self._assign_by_name(self._names, self._normalised)
         self._assign_by_name(self._words, self._keywords)
-        # Also match unreadable columns, so that they are reported, but not categories such as yes/no.
-        categorical = find_categorical_columns(cells.head(_SAMPLE_ROWS), self.unassigned)
-        unreadable = {
-            name: "" if name in categorical or name in self._serial else self._normalised[name]
-            for name in unassigned
-        }
-        self._assign_by_name({key: self._names[key] for key in TIMESTAMP_ROLES}, unreadable, {"name"})
-        unreadable = {name: "" if _is_blank(cells[name]) else unreadable[name] for name in self.unassigned}
-        self._assign_by_name({key: self._names[key] for key in DURATION_ROLES}, unreadable, {"name"})
+        self._assign_unreadable_times()
         if not set(TIMESTAMP_ROLES) & given.keys() and not self._are_times_identified():
             self._assign_by_values()
         if "left" not in self.by_role:
@@ -149,6 +119,48 @@ class TicketColumnMatcher:
         known = {strip_unit(key) for key in self.by_role}
         if "total" in self.by_role.keys() - given.keys() and not known & set(_END_ROLES):
             self.by_role["service"] = self.by_role.pop("total")  # no evidence that it includes the wait
+
+    def _infer_content_kinds(self, names: Sequence[str]) -> dict[str, set[ContentKind]]:
+        """Infer from their values what some columns could hold."""
+        has_day = "day" in self.by_role or any(
+            find_longest_word(self._normalised[name], self._words["day"])
+            and "day" in infer_content_kinds(self._cells[name])
+            for name in names
+        )
+        return {name: infer_content_kinds(self._cells[name], has_date_column=has_day) for name in names}
+
+    def _is_serial(self, name: str) -> bool:
+        """Return whether a column holds serial numbers, and its heading suggests no duration."""
+        return (
+            not (infer_unit_seconds(name) or _DURATION_NAME.search(self._normalised[name]))
+            and not find_longest_word(self._normalised[name], self._words["wait"])
+            and are_serial_numbers(self._cells[name])
+        )
+
+    def _narrow_content_by_headings(self) -> None:
+        """Rule out the kinds of content that a column's heading or its serial numbers contradict."""
+        duration_words = [word for length in DURATION_ROLES for word in self._words[length]]
+        for name, kinds in self._content_kinds.items():
+            if _NON_DURATION_NAME.search(self._normalised[name]):
+                kinds.discard("length")
+            elif infer_unit_seconds(name) and find_longest_word(self._normalised[name], duration_words):
+                kinds.discard("moment")  # Treatment_Time_Min is not a time of day
+            elif name in self._serial:
+                kinds.discard("length")
+            if "length" in kinds and _DURATION_NAME.search(self._normalised[name]):
+                kinds.discard("name")
+
+    def _assign_unreadable_times(self) -> None:
+        """Match unreadable columns too, so that they are reported, but not categories such as yes/no."""
+        cells = self._cells
+        categorical = find_categorical_columns(cells.head(_SAMPLE_ROWS), self.unassigned)
+        unreadable = {
+            name: "" if name in categorical or name in self._serial else heading
+            for name, heading in self._normalised.items()
+        }
+        self._assign_by_name({key: self._names[key] for key in TIMESTAMP_ROLES}, unreadable, {"name"})
+        unreadable = {name: "" if _is_blank(cells[name]) else unreadable[name] for name in self.unassigned}
+        self._assign_by_name({key: self._names[key] for key in DURATION_ROLES}, unreadable, {"name"})
 
     def _assign_leaving_time(self) -> None:
         """Take a time that only unserved customers have, whatever its heading, for when they left."""

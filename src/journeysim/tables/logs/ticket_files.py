@@ -185,26 +185,8 @@ class TicketFileReader(LogFileReader):
         for part, whole in (("ring", "wait"), ("hold", "service")):
             if whole not in durations and units.get(part, 1.0) is None:
                 del durations[part], units[part]  # the whole duration is derived from timestamps
-        # Ring, hold and wrap-up times match no gap between timestamps, so use another column's unit.
-        default_unit_s = next((unit for unit in units.values() if unit in DURATION_UNITS.values()), None)
-        units = {
-            key: unit or (default_unit_s if key in ("ring", "hold", "after") else None)
-            for key, unit in units.items()
-        }
-        work = durations.get("service", durations.get("total"))
-        if None in units.values() and work is not None and timestamps and "server" in names:
-            unit_s = infer_unit_from_utilisation(work, timestamps[0], cells[names["server"]])
-            units = {key: unit or unit_s for key, unit in units.items()}
-        if unresolved := [key for key, unit in units.items() if unit is None]:
-            answers = [
-                tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
-                for unit in DURATION_UNITS
-            ]
-            hint = lazy_format(
-                "specify the unit with {}", join_messages(map(format_shell_command, answers), "{} or {}")
-            )
-            problem = "the column does not say whether it is in minutes or seconds"
-            raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
+        units = self._complete_units(units, durations, timestamps)
+        self._refuse_unknown_units(units)
         for key, unit in units.items():
             self.notes.append(
                 lazy_format(
@@ -216,6 +198,39 @@ class TicketFileReader(LogFileReader):
             )
             durations[key] = durations[key] * (unit or 1.0)
         return durations
+
+    def _complete_units(
+        self,
+        units: Mapping[str, float | None],
+        durations: Mapping[str, pl.Series],
+        timestamps: Sequence[pl.Series],
+    ) -> dict[str, float | None]:
+        """Infer missing units from those of other columns, or else from the servers' utilisation."""
+        cells, names = self.table.cells, self.names
+        # Ring, hold and wrap-up times match no gap between timestamps, so use another column's unit.
+        default_unit_s = next((unit for unit in units.values() if unit in DURATION_UNITS.values()), None)
+        units = {
+            key: unit or (default_unit_s if key in ("ring", "hold", "after") else None)
+            for key, unit in units.items()
+        }
+        work = durations.get("service", durations.get("total"))
+        if None in units.values() and work is not None and timestamps and "server" in names:
+            unit_s = infer_unit_from_utilisation(work, timestamps[0], cells[names["server"]])
+            units = {key: unit or unit_s for key, unit in units.items()}
+        return units
+
+    def _refuse_unknown_units(self, units: Mapping[str, float | None]) -> None:
+        names = self.names
+        if unresolved := [key for key, unit in units.items() if unit is None]:
+            answers = [
+                tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
+                for unit in DURATION_UNITS
+            ]
+            hint = lazy_format(
+                "specify the unit with {}", join_messages(map(format_shell_command, answers), "{} or {}")
+            )
+            problem = "the column does not say whether it is in minutes or seconds"
+            raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
 
     def _derive_leg_times(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
         """Derive arrival, answer and talk times for a call log with one row per connection attempt."""

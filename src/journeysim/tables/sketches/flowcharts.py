@@ -226,20 +226,8 @@ class _Chart:
         nodes = [first, *(node for node in nodes if node is not first)]
         for node in nodes:
             self.sketch.complete_shares(node)
-        for node in nodes[1:]:
-            is_end = not node.links and words.END.fullmatch(node.name)
-            is_decision = node in decisions and len(node.links) > 1
-            if (is_end or is_decision) and not node.duration:
-                node.duration, node.actors = _INSTANT, ()
-                if _fold(node, nodes):
-                    nodes.remove(node)
-        if words.START.fullmatch(first.name) or (
-            first in decisions and len(first.links) > 1 and not first.duration
-        ):
-            first.duration, first.actors = _INSTANT, ()
-            only, *others = first.links or [Link(None)]
-            if only.to and not (others or only.delay or only.label or first in list_reachable([only.to])):
-                nodes = [only.to, *(node for node in nodes[1:] if node is not only.to)]
+        _fold_ends_and_decisions(nodes, decisions)
+        nodes = _skip_start(nodes, decisions)
         for name, (title, _nodes) in self._subgraphs.items():
             if not any(step in nodes and step.actors != () for step in members[name]):
                 self.sketch.unused.append(Note("subgraph", title))
@@ -339,6 +327,30 @@ def _sort_by_flow(nodes: list[Step]) -> list[Step]:
         placed[node] = None
         del waiting[node]
     return [*placed]
+
+
+def _fold_ends_and_decisions(nodes: list[Step], decisions: Collection[Step]) -> None:
+    """Make the ends and decisions after the first node instant, and remove those that links can replace."""
+    for node in nodes[1:]:
+        is_end = not node.links and words.END.fullmatch(node.name)
+        is_decision = node in decisions and len(node.links) > 1
+        if (is_end or is_decision) and not node.duration:
+            node.duration, node.actors = _INSTANT, ()
+            if _fold(node, nodes):
+                nodes.remove(node)
+
+
+def _skip_start(nodes: list[Step], decisions: Collection[Step]) -> list[Step]:
+    """Make an opening start or decision instant, and return the nodes without it if it merely leads on."""
+    first = nodes[0]
+    if words.START.fullmatch(first.name) or (
+        first in decisions and len(first.links) > 1 and not first.duration
+    ):
+        first.duration, first.actors = _INSTANT, ()
+        only, *others = first.links or [Link(None)]
+        if only.to and not (others or only.delay or only.label or first in list_reachable([only.to])):
+            return [only.to, *(node for node in nodes[1:] if node is not only.to)]
+    return nodes
 
 
 def _fold(node: Step, nodes: list[Step]) -> bool:

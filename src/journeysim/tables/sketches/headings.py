@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 
 from journeysim.tables.column_names import infer_unit_seconds, normalise_name
 from journeysim.tables.sketches import words
@@ -86,58 +87,96 @@ def settle_roles(
     Each column begins with its heading. Those that the user has ``chosen`` keep their roles. The result is
     the index of a column that was taken for the stages without a heading that says so, or None.
     """
-
-    def is_mostly(index: int, test: Callable[[str], object]) -> bool:
-        cells = [*filter(None, columns[index][1:])]
-        return 2 * sum(bool(test(cell)) for cell in cells) > len(cells)
-
-    def move(role: str, to: str, test: Callable[[str], object]) -> None:
-        if role in roles and roles[role] not in chosen and to not in roles and is_mostly(roles[role], test):
-            roles[to] = roles.pop(role)
-
-    def is_job(cell: str) -> bool:
-        return bool(words.JOB.search(cell)) and not re.search(" (a|an|the|to|with) ", cell)
-
-    move("step", "number", lambda cell: not _LETTER.search(cell))
-    move("who", "staff_action", lambda cell: _SENTENCE.search(cell) and not is_job(cell))
-    move("staff_action", "who", lambda cell: is_job(cell) and not _SENTENCE.search(cell))
-    for role in ("lane", "staff_action"):
-        move(
-            role,
-            "back_office",
-            re.compile(r"(front|back)[- ]?(office|stage)?|[前后]台", re.IGNORECASE).fullmatch,
-        )
-    move("lane", "who", words.is_actor)
-    if "total" in roles and _PATTERNS["minutes"].search(columns[roles["total"]][0].lower()):
-        move("total", "minutes", bool)
-    for role in ("unused", "lane", "total"):
-        roles.pop(role, None)
-    guessed = None
-    # Without a heading for steps or stages, a good part of the headings must be known, unlike those of a log.
-    known = len(roles.keys() - {"number"})
-    is_sketch = "step" in roles or 2 * known >= sum(bool(each[0]) and any(each[1:]) for each in columns) - 2
-    for at in range(min(roles.values())) if "stage" not in roles and known > 1 and is_sketch else ():
-        is_free = at not in chosen and not (columns[at][0] and "step" in roles)
-        if (
-            guessed is None
-            and is_free
-            and is_mostly(at, re.compile(r"(?i)((step|stage) )?[\d.\W]*\D*").fullmatch)
-            and is_mostly(at, _LETTER.search)
-        ):
-            guessed = roles["stage"] = at
-    stages = columns[roles["stage"]][1:] if "stage" in roles else ()
-    is_stage_a_step = 0 < len({*stages} - {""}) == len(stages)
-    if "step" in roles or (is_stage_a_step and is_turned and guessed is not None):
-        move("touchpoint", "channel", bool)
-    elif is_stage_a_step or "action" in roles:
-        move("touchpoint", "channel", words.CHANNEL.search)
-    # Where each stage is one step, its name is better than a long account of what customers do.
-    is_wordy = "action" in roles and max(map(len, columns[roles["action"]][1:])) > _MAX_NAME_LENGTH
-    move("touchpoint", "step", bool)
-    if not (is_wordy and is_stage_a_step) and len(roles) > 1 and "step" not in roles and "action" in roles:
-        roles["step"] = roles.pop("action")
-    if stages:
-        roles.setdefault("step", roles["stage"])
-    move("touchpoint", "action", bool)
-    roles.pop("touchpoint", None)
+    settler = _RoleSettler(roles, columns, chosen)
+    settler.correct_by_cells()
+    guessed = settler.guess_stage_column()
+    if guessed is not None:
+        roles["stage"] = guessed
+    settler.choose_step_column(has_stages_on_top=is_turned and guessed is not None)
     return guessed
+
+
+def _is_job(cell: str) -> bool:
+    return bool(words.JOB.search(cell)) and not re.search(" (a|an|the|to|with) ", cell)
+
+
+@dataclass(frozen=True)
+class _RoleSettler:
+    """The stages of `settle_roles`, which change ``roles`` in place."""
+
+    roles: dict[str, int]
+    columns: Sequence[Sequence[str]]
+    chosen: Sequence[int]
+
+    def correct_by_cells(self) -> None:
+        """Change the roles that the cells contradict, and drop those that a map has no use for."""
+        self._move("step", "number", lambda cell: not _LETTER.search(cell))
+        self._move("who", "staff_action", lambda cell: _SENTENCE.search(cell) and not _is_job(cell))
+        self._move("staff_action", "who", lambda cell: _is_job(cell) and not _SENTENCE.search(cell))
+        for role in ("lane", "staff_action"):
+            self._move(
+                role,
+                "back_office",
+                re.compile(r"(front|back)[- ]?(office|stage)?|[前后]台", re.IGNORECASE).fullmatch,
+            )
+        self._move("lane", "who", words.is_actor)
+        if "total" in self.roles and _PATTERNS["minutes"].search(
+            self.columns[self.roles["total"]][0].lower()
+        ):
+            self._move("total", "minutes", bool)
+        for role in ("unused", "lane", "total"):
+            self.roles.pop(role, None)
+
+    def guess_stage_column(self) -> int | None:
+        """Return the first column of names to the left of the known ones, unless the stages are known."""
+        roles, columns = self.roles, self.columns
+        # Without a heading for steps or stages, a good part of the headings must be known, unlike in a log.
+        known = len(roles.keys() - {"number"})
+        is_sketch = (
+            "step" in roles or 2 * known >= sum(bool(each[0]) and any(each[1:]) for each in columns) - 2
+        )
+        if "stage" in roles or known < 2 or not is_sketch:
+            return None
+        for at in range(min(roles.values())):
+            is_free = at not in self.chosen and not (columns[at][0] and "step" in roles)
+            if (
+                is_free
+                and self._is_mostly(at, re.compile(r"(?i)((step|stage) )?[\d.\W]*\D*").fullmatch)
+                and self._is_mostly(at, _LETTER.search)
+            ):
+                return at
+        return None
+
+    def choose_step_column(self, *, has_stages_on_top: bool) -> None:
+        """Let the touchpoints, actions or stages name the steps if no other column does."""
+        roles, columns = self.roles, self.columns
+        stages = columns[roles["stage"]][1:] if "stage" in roles else ()
+        is_stage_a_step = 0 < len({*stages} - {""}) == len(stages)
+        if "step" in roles or (is_stage_a_step and has_stages_on_top):
+            self._move("touchpoint", "channel", bool)
+        elif is_stage_a_step or "action" in roles:
+            self._move("touchpoint", "channel", words.CHANNEL.search)
+        # Where each stage is one step, its name is better than a long account of what customers do.
+        is_wordy = "action" in roles and max(map(len, columns[roles["action"]][1:])) > _MAX_NAME_LENGTH
+        self._move("touchpoint", "step", bool)
+        if (
+            not (is_wordy and is_stage_a_step)
+            and len(roles) > 1
+            and "step" not in roles
+            and "action" in roles
+        ):
+            roles["step"] = roles.pop("action")
+        if stages:
+            roles.setdefault("step", roles["stage"])
+        self._move("touchpoint", "action", bool)
+        roles.pop("touchpoint", None)
+
+    def _move(self, role: str, to: str, test: Callable[[str], object]) -> None:
+        """Give a column another role if that is free and most cells pass a test."""
+        at = self.roles.get(role)
+        if at is not None and at not in self.chosen and to not in self.roles and self._is_mostly(at, test):
+            self.roles[to] = self.roles.pop(role)
+
+    def _is_mostly(self, index: int, test: Callable[[str], object]) -> bool:
+        cells = [*filter(None, self.columns[index][1:])]
+        return 2 * sum(bool(test(cell)) for cell in cells) > len(cells)

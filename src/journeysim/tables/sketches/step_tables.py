@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice, zip_longest
+from typing import NamedTuple
 
 from journeysim.language import lazy_format
 from journeysim.tables.plain_text import BLANK_MARKERS
@@ -93,25 +94,11 @@ def read_step_table(grid: Grid, given: Mapping[str, str]) -> tuple[Sketch, int]:
 
     ``given`` has the roles that the user chose, by heading in lower case.
     """
-    rows, title = [*grid.rows], ""
-    filled = [number for number, row in enumerate(rows) if any(row)]
-    wide = next(
-        (number for number in filled if not _ONE_TEXT.fullmatch("\t".join(_list_own(rows[number])))), 0
-    )
-    for number in (number for number in filled if number < wide):
-        if not title and not _NO_TITLE.fullmatch(text := max(rows[number])):
-            title, rows[number] = text, [""] * len(rows[0])
-    grid, candidates = replace(grid, rows=rows), []
-    for table in (grid, grid.turn()) if 1 < len(filled) <= MAX_STEPS else (grid,):
-        for top in islice((number for number, row in enumerate(table.rows[:-1]) if any(row)), _HEADER_ROWS):
-            # Headings can take two rows, of which the lower leaves gaps. A numbering is no such row.
-            texts = [cell for cell in _list_own(table.rows[top - 1]) if any(map(str.isalpha, cell))]
-            above = table.rows[top - 1] if top and texts[1:] else ()
-            header = [own or upper for own, upper in zip_longest(table.rows[top], above, fillvalue="")]
-            roles, score = match_headings(header, given)
-            if not table.is_turned or _are_headings(header, len(roles), score):
-                candidates.append((roles, score, table, top, header))
-    for roles, score, table, top, header in sorted(candidates, key=lambda each: -each[1])[:3]:
+    can_turn = 1 < sum(map(any, grid.rows)) <= MAX_STEPS
+    title, grid = _take_title(grid)
+    tables = (grid, grid.turn()) if can_turn else (grid,)
+    candidates = [each for table in tables for each in _iter_header_candidates(table, given)]
+    for table, top, header, roles, score in sorted(candidates, key=lambda each: -each.score)[:3]:
         body = [row for row in table.rows[top + 1 :] if any(row)]
         if not body or (len(roles) < 2 and top != next(n for n, row in enumerate(table.rows) if any(row))):
             continue
@@ -123,6 +110,41 @@ def read_step_table(grid: Grid, given: Mapping[str, str]) -> tuple[Sketch, int]:
                 sketch.guesses.append(Note(table.name_column(guessed), header[guessed], reason))
             return replace(sketch, title=title), score
     return Sketch(), 0
+
+
+def _take_title(grid: Grid) -> tuple[str, Grid]:
+    """Return the first single text above a table, if any, and the table with that row left blank."""
+    rows, title = [*grid.rows], ""
+    filled = [number for number, row in enumerate(rows) if any(row)]
+    wide = next(
+        (number for number in filled if not _ONE_TEXT.fullmatch("\t".join(_list_own(rows[number])))), 0
+    )
+    for number in (number for number in filled if number < wide):
+        if not title and not _NO_TITLE.fullmatch(text := max(rows[number])):
+            title, rows[number] = text, [""] * len(rows[0])
+    return title, replace(grid, rows=rows)
+
+
+class _HeaderCandidate(NamedTuple):
+    """A row that may hold a table's headings."""
+
+    table: Grid
+    top: int  # the index of the row
+    header: list[str]
+    roles: dict[str, int]
+    score: int
+
+
+def _iter_header_candidates(table: Grid, given: Mapping[str, str]) -> Iterator[_HeaderCandidate]:
+    """Yield the first rows of a table, each read as its headings."""
+    for top in islice((number for number, row in enumerate(table.rows[:-1]) if any(row)), _HEADER_ROWS):
+        # Headings can take two rows, of which the lower leaves gaps. A numbering is no such row.
+        texts = [cell for cell in _list_own(table.rows[top - 1]) if any(map(str.isalpha, cell))]
+        above = table.rows[top - 1] if top and texts[1:] else ()
+        header = [own or upper for own, upper in zip_longest(table.rows[top], above, fillvalue="")]
+        roles, score = match_headings(header, given)
+        if not table.is_turned or _are_headings(header, len(roles), score):
+            yield _HeaderCandidate(table, top, header, roles, score)
 
 
 def _is_left_alone(step: Step) -> bool:
@@ -205,12 +227,7 @@ class _TableReader:
         """Read a row as a stage, a step or more about the step above, and return whether it is one."""
         row, steps = self._grid.rows[number], self._sketch.steps
         above, own = self._cells[steps[-1]][1] if steps else {}, _list_own(row)
-        cells = {
-            role: above.get(role, "") if row[at] in _DITTO else row[at]
-            for role, at in self._roles.items()
-            if row[at].strip("-–—/_.… ") and row[at] not in _BLANKS
-            if role in _SHARED_ROLES or not isinstance(row[at], MergedCell)
-        }
+        cells = self._get_cells_by_role(row, above)
         is_banner = len(own) == 1 < row.count(own[0]) and isinstance(row[row.index(own[0]) + 1], MergedCell)
         if is_banner or (own == [cells.get("stage")] and "step" not in cells):
             self._stage = own[0]
@@ -229,17 +246,30 @@ class _TableReader:
             self._cells[step] = (number, {"step": above.get("step", name)} | cells)
         elif not steps or cells.keys() <= {"number", "stage"}:
             return False
-        step = steps[-1]
+        self._fill_step(steps[-1], number, cells, is_new=bool(name))
+        return True
+
+    def _get_cells_by_role(self, row: Sequence[str], above: Mapping[str, str]) -> dict[str, str]:
+        """Return the texts that apply to a row, with those of the step above in place of ditto marks."""
+        return {
+            role: above.get(role, "") if row[at] in _DITTO else row[at]
+            for role, at in self._roles.items()
+            if row[at].strip("-–—/_.… ") and row[at] not in _BLANKS
+            if role in _SHARED_ROLES or not isinstance(row[at], MergedCell)
+        }
+
+    def _fill_step(self, step: Step, number: int, cells: Mapping[str, str], *, is_new: bool) -> None:
+        """Put a row's values into a step, and keep its other cells as remarks."""
+        row = self._grid.rows[number]
         for role, text in cells.items():
-            if not self._read_cell(step, role, cells, is_new=bool(name)) and text in own:
+            if not self._read_cell(step, role, cells, is_new=is_new) and text in _list_own(row):
                 self._pass_over(step, number, self._roles[role])
         for index, cell in enumerate(row):
             if _list_own([cell]) and index not in self._roles.values():
                 self._pass_over(step, number, index)
         staffing = self._roles.keys() & {"who", "staff_action"}
-        if name and staffing and staffing.isdisjoint(cells) and not step.is_back_office:
+        if is_new and staffing and staffing.isdisjoint(cells) and not step.is_back_office:
             step.actors = ()
-        return True
 
     def _name_part(self, cells: Mapping[str, str], own: Sequence[str], whole: str) -> str:
         """Name a row that has no name but work of its own, as a part of the step above it."""
