@@ -482,38 +482,71 @@ def _merge_entry(
 
     Return None if the entry is to be removed.
     """
-    where = ".".join(path)
-    is_named = len(path) == 2 and path[0] in NAMED_SECTIONS
-    is_edited = base is None or base.data != edited.data
     if fitted is None:
-        if base is not None and is_named:
-            merge.gone.append(where)
-        if not is_edited:
-            return None
-        merge.kept.append(where)
-        return _zero_obsolete_entry(base, edited) if base is not None and is_named else edited
-    if is_named and path[0] == "queues" and (fitted.entries or (base and base.entries)):
+        return _merge_unfitted_entry(base, edited, path, merge)
+    if _is_named(path) and path[0] == "queues" and (fitted.entries or (base and base.entries)):
         # The staffing and patience of a fit rely on its queue rules, so an edit must not keep them out.
         old, own, new = map(expand_flow_mapping, (base or MapEntry(), edited, fitted))
         if own.entries or not own.data:
             entries = _merge_mapping(old, own, new, path, merge)
             comments = _merge_comments(base, edited, fitted)
             return replace(own, value="" if entries else "{}", entries=entries, **comments)
-    if edited.entries and fitted.entries and (base is None or base.entries):
-        is_atomic = path[-1] in _ATOMIC_KEYS or path[-2:-1] in (("by_need",), ("by_segment",))
-        if not (is_edited and is_atomic and base and base.entries.keys() != fitted.entries.keys()):
-            if base and path[-1] == "by_need":
-                base, fitted = _align_other_key(edited, base), _align_other_key(edited, fitted)
-            entries = _merge_mapping(base or MapEntry(), edited, fitted, path, merge)
-            return replace(edited, entries=entries, **_merge_comments(base, edited, fitted))
-    if not is_edited:
+    if _can_merge_by_key(base, edited, fitted, path):
+        if base and path[-1] == "by_need":
+            base, fitted = _align_other_key(edited, base), _align_other_key(edited, fitted)
+        entries = _merge_mapping(base or MapEntry(), edited, fitted, path, merge)
+        return replace(edited, entries=entries, **_merge_comments(base, edited, fitted))
+    return replace(
+        _choose_version(base, edited, fitted, path, merge), **_merge_comments(base, edited, fitted)
+    )
+
+
+def _is_named(path: tuple[str, ...]) -> bool:
+    return len(path) == 2 and path[0] in NAMED_SECTIONS
+
+
+def _is_edited(base: MapEntry | None, edited: MapEntry) -> bool:
+    return base is None or base.data != edited.data
+
+
+def _merge_unfitted_entry(
+    base: MapEntry | None, edited: MapEntry, path: tuple[str, ...], merge: MapMerge
+) -> MapEntry | None:
+    """Keep an entry that the new fit lacks only if the user added or edited it."""
+    where, is_named = ".".join(path), _is_named(path)
+    if base is not None and is_named:
+        merge.gone.append(where)
+    if not _is_edited(base, edited):
+        return None
+    merge.kept.append(where)
+    return _zero_obsolete_entry(base, edited) if base is not None and is_named else edited
+
+
+def _can_merge_by_key(
+    base: MapEntry | None, edited: MapEntry, fitted: MapEntry, path: tuple[str, ...]
+) -> bool:
+    """Return whether all versions are mappings, other than an edited value whose form the fit changed."""
+    if not (edited.entries and fitted.entries and (base is None or base.entries)):
+        return False
+    is_atomic = path[-1] in _ATOMIC_KEYS or path[-2:-1] in (("by_need",), ("by_segment",))
+    return not (
+        is_atomic and base and _is_edited(base, edited) and base.entries.keys() != fitted.entries.keys()
+    )
+
+
+def _choose_version(
+    base: MapEntry | None, edited: MapEntry, fitted: MapEntry, path: tuple[str, ...], merge: MapMerge
+) -> MapEntry:
+    """Return the user's value if it was edited, or else the new one, and record the choice."""
+    where = ".".join(path)
+    if not _is_edited(base, edited):
         if fitted.data != edited.data:
             merge.renewed.append(where)
-        return replace(fitted, **_merge_comments(base, edited, fitted))
+        return fitted
     merge.kept.append(where)
     if path[0] != "recorded" and fitted.data not in (edited.data, base and base.data):
         merge.apart.append((where, _abbreviate(edited), _abbreviate(fitted)))
-    return replace(edited, **_merge_comments(base, edited, fitted))
+    return edited
 
 
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:

@@ -544,12 +544,8 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     has_invalid = any(
         loc[:1] == ("arrivals",) and loc[1:2] != ("volume_factor",) for loc in checker.invalid_locs
     )
-    sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
-    neither = not sources and arrivals.appointments is None and arrivals.population is None
-    if (len(sources) > 1 or neither) and not has_invalid:
-        several = lazy_format("{} and {}", *sources[:2]) if "counts" in sources else lazy_format("both")
-        found = lazy_format("neither") if neither else several
-        checker.error(("arrivals",), "either per_hour or from_log is required", found, force=True)
+    if not has_invalid:
+        _check_arrival_source(checker)
     if arrivals.counts is not None and arrivals.counts.grid is not None:
         loc, grid = ("arrivals", "counts"), arrivals.counts.grid
         _check_weekday_coverage(
@@ -592,16 +588,34 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         )
     if not has_invalid:
         _warn_if_no_arrivals(checker, dates)
-    if arrivals.per_hour is None and arrivals.counts is None and not has_invalid:
-        problem, keys = next(
-            (idle for source, idle in _IGNORED_ARRIVAL_KEYS.items() if getattr(arrivals, source) is not None),
-            ("", ()),
-        )
-        for key in keys:
-            if getattr(arrivals, key) != Arrivals.model_fields[key].default:
-                checker.warn(
-                    ("arrivals", key), lazy_format(problem, key=checker.document.spell(("arrivals", key))[-1])
-                )
+        _warn_of_ignored_arrival_keys(checker)
+
+
+def _check_arrival_source(checker: MapChecker) -> None:
+    """Check that customers arrive from somewhere, and from at most one of rates, counts and a log."""
+    arrivals = checker.journey.arrivals
+    sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
+    neither = not sources and arrivals.appointments is None and arrivals.population is None
+    if len(sources) > 1 or neither:
+        several = lazy_format("{} and {}", *sources[:2]) if "counts" in sources else lazy_format("both")
+        found = lazy_format("neither") if neither else several
+        checker.error(("arrivals",), "either per_hour or from_log is required", found, force=True)
+
+
+def _warn_of_ignored_arrival_keys(checker: MapChecker) -> None:
+    """Warn of the keys that have no effect because the map has no arrival rates."""
+    arrivals = checker.journey.arrivals
+    if arrivals.per_hour is not None or arrivals.counts is not None:
+        return
+    problem, keys = next(
+        (idle for source, idle in _IGNORED_ARRIVAL_KEYS.items() if getattr(arrivals, source) is not None),
+        ("", ()),
+    )
+    for key in keys:
+        if getattr(arrivals, key) != Arrivals.model_fields[key].default:
+            checker.warn(
+                ("arrivals", key), lazy_format(problem, key=checker.document.spell(("arrivals", key))[-1])
+            )
 
 
 def _check_weekday_coverage(

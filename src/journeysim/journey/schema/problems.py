@@ -305,20 +305,33 @@ def _convert_error_detail(
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
-        if document.implied and loc[-1] in SHORT_EXAMPLES:
-            hint = lazy_format("for example {}", SHORT_EXAMPLES[loc[-1]])
-        elif document.implied and loc[-1] == "serves":
-            hint = gettext_noop("name this group in a step's served_by, or remove the group")
-        if dotted := _suggest_dotted_path(document, loc[:-1]):
-            hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
-        problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
-        return make_problem(document, loc[:-1], problem, hint=hint, key=True)
+        return _describe_missing_key(document, loc, hint)
     # Showing the whole document or an empty mapping would not help the user.
     found = (
         "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else preview_value(value)
     )
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
+    hint = _build_value_hint(detail, document, model, loc)
+    problem = describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"])))
+    return make_problem(document, loc, problem, found, hint)
+
+
+def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
+    """Return the problem of a missing key, with its usual ``hint`` adapted to how the file is written."""
+    if document.implied and loc[-1] in SHORT_EXAMPLES:
+        hint = lazy_format("for example {}", SHORT_EXAMPLES[loc[-1]])
+    elif document.implied and loc[-1] == "serves":
+        hint = gettext_noop("name this group in a step's served_by, or remove the group")
+    if dotted := _suggest_dotted_path(document, loc[:-1]):
+        hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
+    problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
+    return make_problem(document, loc[:-1], problem, hint=hint, key=True)
+
+
+def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], loc: Loc) -> str:
+    """Return the hint for a value that pydantic rejected."""
+    kind, context, value = detail["type"], detail.get("ctx", {}), detail["input"]
     hint = (
         build_example_hint(model, detail["loc"])
         if loc and kind in ("model_type", "dict_type")
@@ -335,13 +348,7 @@ def _convert_error_detail(
         hint = "remove the - before each name"
     if kind == "tuple_type" and isinstance(value, str):
         hint = lazy_format("write [{}]", value)
-    return make_problem(
-        document,
-        loc,
-        describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"]))),
-        found,
-        hint,
-    )
+    return hint
 
 
 def _get_hint(context: dict[str, Any]) -> str:
