@@ -133,85 +133,99 @@ def staff(
     """
     loaded = execution.prepared(scenario, DEFAULT_REPLICATIONS)
     rule = rule or ShiftRule()
-    journey = loaded.baseline_option.journey
-    by_date = week is not None or ill is not None or bool(journey.people)
+    by_date = week is not None or ill is not None or bool(loaded.baseline_option.journey.people)
     raise_if_problems(_check_inputs(loaded, rule, fresh, by_date=by_date))
-    settings = {key: loaded.settings[key] for key in _INHERITED_SETTINGS if key in loaded.settings}
-    replications, days = loaded.replications, loaded.baseline_option.days
+    option, settings = _plan_period(loaded, week, ill, by_date=by_date)
+    if ill is not None and execution.cluster is None:
+        execution = replace(execution, jobs=1)  # starting workers would take longer than the search
+    wanted = resolve_targets(option.journey, targets, loaded.target_wait_min)
+    with use_language(language), execution.workers():
+        searched = loaded.overridden(loaded.replications * (_WEEKS_PER_RUN if by_date else 1))
+        search = _RosterSearch(searched, option, wanted, rule, execution, by_date, ill, anew)
+        staffing = _confirm_plan(search, search.find_cheapest(), loaded, settings, fresh)
+        return _add_cost_of_matching_today(search, staffing)
+
+
+def _plan_period(
+    scenario: Scenario, week: date | None, ill: Illness | None, *, by_date: bool
+) -> tuple[Option, dict[str, Any]]:
+    """Return today's branch on the days to plan, and the settings of a scenario that simulates them."""
+    baseline = scenario.baseline_option
+    journey, days = baseline.journey, baseline.days
+    settings = {key: scenario.settings[key] for key in _INHERITED_SETTINGS if key in scenario.settings}
     if by_date:
         dates = list_planning_dates(journey, week or days[0].date, settings.get("closed", ()), ill)
         days = tuple(OpenDay((day - dates[0]).days, day) for day in dates)
         settings |= {"start_date": dates[0].isoformat(), "days": len(dates)}
-        replications *= _WEEKS_PER_RUN
         journey = journey if ill is None else ill.as_leave(journey)
-    elif loaded.baseline_option.market is not None:
+    elif baseline.market is not None:
         days = list_open_days(journey, date.fromisoformat(settings["start_date"]))
-    if ill is not None and execution.cluster is None:
-        execution = replace(execution, jobs=1)  # starting workers would take longer than the search
-    wanted = resolve_targets(journey, targets, loaded.target_wait_min)
-    option = replace(loaded.baseline_option, name=TODAY, journey=journey, market=None, days=days)
-    with use_language(language), execution.workers():
-        searched = loaded.overridden(replications)
-        search = _RosterSearch(searched, option, wanted, rule, execution, by_date, ill, anew)
-        plan = search.find_cheapest()
-        # The other days of the sick employee's week do not change.
-        others = read_current_roster(journey, [] if ill is None else ill.other_days)
-        patches = {
-            join_path("staff", name): group
-            for name, group in search.build_staff_groups(merge_plans([others, plan])).items()
-        }
-        weeks = fresh * _WEEKS_PER_RUN if by_date else fresh
-        execution.watchers.begin(
-            lambda: _(
-                "comparing today's roster and the proposed shifts with different customers, {n} simulations"
-            ).format(n=weeks)
-        )
-        seed = derive_fresh_seed(loaded.seed, "staffing")
-        saved_replications = min(fresh, DEFAULT_REPLICATIONS) if search.can_batch_weeks else weeks
-        settings |= {"seed": seed, "replications": saved_replications}
-        with use_language(without_labels(get_language())):  # the run's folder is named after the scenario
-            name = _("{scenario}, shifts").format(scenario=loaded.name)
-        confirmation = what_if(journey, {_(TODAY): {}, _(SHIFTS_FOUND): patches}, name=name, **settings)
-        # The same command finds the same shifts, so a saved confirmation run can always be resumed.
-        run = run_scenario(confirmation, replace(execution, resume=True), steps=True)
-        named = {_(known): known for known in (TODAY, SHIFTS_FOUND)}
-        steps = (
-            search.simulate_weeks(run.scenario.options, weeks, seed)
-            if weeks > saved_replications
-            else run.steps
-        )
-        flagged_steps = flag_steps_within_target(steps, search.kinds, wanted)
-        if search.workers:
-            dates, changed = [day.date for day in days], run.scenario.options[1].journey
-            broken = find_roster_violations(changed, dates, None if ill else find_week_start(dates))
-            unserved = [shortfall for shortfall in plan.lacks if shortfall.rule == "on duty"]
-            plan = replace(plan, lacks=tuple(sorted([*unserved, *broken])))
-        staffing = Staffing(
-            run=run,
-            journey=run.scenario.options[1].journey,
-            patches=accept_either_name(patches, ".Change"),
-            kinds=search.kinds,
-            plan=plan,
-            targets=wanted,
-            served_in_time={
-                (named[key[0]], *key[1:]): n for key, n in _estimate_service_levels(flagged_steps).items()
-            },
-            rounds=search.rounds,
-            replications=loaded.replications,
-            weeks=weeks,
-            before=search.known_roster,
-            ill=ill,
-        )
-        cost_today, cost = staffing.amounts_per_week
-        if by_date or not staffing.missed_today or cost <= cost_today:
-            return staffing
-        # The shifts cost more because they give better service. Find the cost of only matching today's
-        # service.
-        served = staffing.served_in_time.items()
-        as_today = {(point, kind): share.low for (option, kind, point), share in served if option == TODAY}
-        matching = staffing.journey.with_staff(search.build_staff_groups(search.find_cheapest(as_today)))
-        matching_cost = replace(staffing, journey=matching).amounts_per_week[1]
-        return replace(staffing, to_match_today=matching_cost if matching_cost < cost_today else None)
+    return replace(baseline, name=TODAY, journey=journey, market=None, days=days), settings
+
+
+def _confirm_plan(
+    search: _RosterSearch, plan: RosterPlan, scenario: Scenario, settings: Mapping[str, Any], fresh: int
+) -> Staffing:
+    """Compare a plan with today's roster in replications that the search has not seen."""
+    journey, ill, execution = search.option.journey, search.absence, search.execution
+    # The other days of the sick employee's week do not change.
+    others = read_current_roster(journey, [] if ill is None else ill.other_days)
+    patches = {
+        join_path("staff", name): group
+        for name, group in search.build_staff_groups(merge_plans([others, plan])).items()
+    }
+    weeks = fresh * _WEEKS_PER_RUN if search.by_date else fresh
+    execution.watchers.begin(
+        lambda: _(
+            "comparing today's roster and the proposed shifts with different customers, {n} simulations"
+        ).format(n=weeks)
+    )
+    seed = derive_fresh_seed(scenario.seed, "staffing")
+    saved_replications = min(fresh, DEFAULT_REPLICATIONS) if search.can_batch_weeks else weeks
+    settings = {**settings, "seed": seed, "replications": saved_replications}
+    with use_language(without_labels(get_language())):  # the run's folder is named after the scenario
+        name = _("{scenario}, shifts").format(scenario=scenario.name)
+    confirmation = what_if(journey, {_(TODAY): {}, _(SHIFTS_FOUND): patches}, name=name, **settings)
+    # The same command finds the same shifts, so a saved confirmation run can always be resumed.
+    run = run_scenario(confirmation, replace(execution, resume=True), steps=True)
+    named = {_(known): known for known in (TODAY, SHIFTS_FOUND)}
+    steps = (
+        search.simulate_weeks(run.scenario.options, weeks, seed) if weeks > saved_replications else run.steps
+    )
+    flagged_steps = flag_steps_within_target(steps, search.kinds, search.targets)
+    if search.workers:
+        dates, changed = [day.date for day in search.option.days], run.scenario.options[1].journey
+        broken = find_roster_violations(changed, dates, None if ill else find_week_start(dates))
+        unserved = [shortfall for shortfall in plan.lacks if shortfall.rule == "on duty"]
+        plan = replace(plan, lacks=tuple(sorted([*unserved, *broken])))
+    return Staffing(
+        run=run,
+        journey=run.scenario.options[1].journey,
+        patches=accept_either_name(patches, ".Change"),
+        kinds=search.kinds,
+        plan=plan,
+        targets=search.targets,
+        served_in_time={
+            (named[key[0]], *key[1:]): n for key, n in _estimate_service_levels(flagged_steps).items()
+        },
+        rounds=search.rounds,
+        replications=scenario.replications,
+        weeks=weeks,
+        before=search.known_roster,
+        ill=ill,
+    )
+
+
+def _add_cost_of_matching_today(search: _RosterSearch, staffing: Staffing) -> Staffing:
+    """Add the cost of only matching today's service, if the shifts cost more because they serve better."""
+    cost_today, cost = staffing.amounts_per_week
+    if search.by_date or not staffing.missed_today or cost <= cost_today:
+        return staffing
+    served = staffing.served_in_time.items()
+    as_today = {(point, kind): share.low for (option, kind, point), share in served if option == TODAY}
+    matching = staffing.journey.with_staff(search.build_staff_groups(search.find_cheapest(as_today)))
+    matching_cost = replace(staffing, journey=matching).amounts_per_week[1]
+    return replace(staffing, to_match_today=matching_cost if matching_cost < cost_today else None)
 
 
 def _check_inputs(scenario: Scenario, rule: ShiftRule, fresh: int, *, by_date: bool) -> Iterator[Problem]:

@@ -279,6 +279,18 @@ def classify_days(journey: Journey, dates: Sequence[date]) -> tuple[RosterDayKin
         weekday: _compute_typical_profile([day for day in dates if day.weekday() == weekday], journey)
         for weekday in sorted({day.weekday() for day in dates})
     }
+    kinds, atypical = _classify_weekdays(dates, expected, typical)
+    named = _name_atypical_days(journey, dates, expected, atypical)
+    special = _build_special_kinds(named, kinds, expected, typical)
+    taken = {day for days in named.values() for day in days}
+    left = [replace(kind, dates=tuple(day for day in kind.dates if day not in taken)) for kind in kinds]
+    return (*left, *special)
+
+
+def _classify_weekdays(
+    dates: Sequence[date], expected: Mapping[date, _DemandProfile], typical: Mapping[int, _DemandProfile]
+) -> tuple[list[RosterDayKind], set[date]]:
+    """Return a type for each group of similar weekdays, and the dates that are unlike their weekday."""
     kinds, others = [], set[date]()
     for weekdays in _group_similar_days(typical):
         spans = typical[weekdays[0]].spans
@@ -287,14 +299,31 @@ def classify_days(journey: Journey, dates: Sequence[date]) -> tuple[RosterDayKin
         # If all days are atypical, as in a run during a busy season, treat them as typical.
         others |= atypical if len(atypical) < len(days) else set()
         kinds.append(RosterDayKind(format_weekdays_key(weekdays), tuple(days), spans))
+    return kinds, others
+
+
+def _name_atypical_days(
+    journey: Journey, dates: Sequence[date], expected: Mapping[date, _DemandProfile], atypical: set[date]
+) -> dict[str, list[date]]:
+    """Group atypical dates by the last key of the map that matches them, beginning with the last key."""
     keys = [*journey.day_types, *get_day_keys(journey.arrivals.per_hour), *journey.arrivals.factors]
     terms = dict.fromkeys(term for key in keys for term in parse_day_terms(key, journey.day_types))
     named: dict[str, list[date]] = {}
     for key in reversed([term for term in terms if not is_weekday_term(term)]):
-        days = [day for day in dates if day in others and journey.calendar.holds(key, day)]
+        days = [day for day in dates if day in atypical and journey.calendar.holds(key, day)]
         if days and len({expected[day].spans for day in dates if journey.calendar.holds(key, day)}) == 1:
             named[key] = days
-            others.difference_update(days)
+            atypical = atypical.difference(days)
+    return named
+
+
+def _build_special_kinds(
+    named: dict[str, list[date]],
+    kinds: Sequence[RosterDayKind],
+    expected: Mapping[date, _DemandProfile],
+    typical: Mapping[int, _DemandProfile],
+) -> list[RosterDayKind]:
+    """Return the types of the named dates, whose shifts add to those of the weekday ``kinds``."""
     demand_factors: dict[str, _DemandProfile] = {}
     for key, (day, *_) in reversed(named.items()):
         factor = expected[day].customers.sum() / max(typical[day.weekday()].customers.sum(), 1e-9)
@@ -305,9 +334,7 @@ def classify_days(journey: Journey, dates: Sequence[date]) -> tuple[RosterDayKin
         days = sorted(day for key in keys for day in named[key])
         base_kinds = tuple(kind.name for kind in kinds if not set(days).isdisjoint(kind.dates))
         busier.append(RosterDayKind(", ".join(keys), tuple(days), expected[days[0]].spans, base_kinds))
-    taken = {day for days in named.values() for day in days}
-    left = [replace(kind, dates=tuple(day for day in kind.dates if day not in taken)) for kind in kinds]
-    return (*left, *busier)
+    return busier
 
 
 def build_single_date_kinds(journey: Journey, dates: Iterable[date]) -> tuple[RosterDayKind, ...]:
