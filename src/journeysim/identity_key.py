@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import inspect
+import sys
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import fields
+from functools import lru_cache, wraps
 from operator import is_
-from typing import Any
+from typing import Any, ParamSpec, TypeVar
 
 import numpy as np
+
+_P = ParamSpec("_P")
+_R = TypeVar("_R")
 
 
 class IdentityKey:
@@ -22,7 +28,56 @@ class IdentityKey:
         return hash(tuple(map(id, self.objects)))
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, IdentityKey) and all(map(is_, self.objects, other.objects))
+        return (
+            isinstance(other, IdentityKey)
+            and len(self.objects) == len(other.objects)
+            and all(map(is_, self.objects, other.objects))
+        )
+
+
+def cache_by_identity(
+    *, maxsize: int, by_value: Sequence[str] = (), key: Callable[..., Hashable] | None = None
+) -> Callable[[Callable[_P, _R]], Callable[_P, _R]]:
+    """Return a decorator like `functools.lru_cache` for arguments that are too large to hash, such as maps.
+
+    Parameters
+    ----------
+    maxsize : the number of results to keep.
+    by_value : the names of the last parameters, which are compared by value. The others are compared by
+        identity.
+    key : replaces that comparison if only parts of the arguments matter. It takes the same arguments, and
+        returns those parts with the large ones in an `IdentityKey`.
+    """
+
+    def decorate(function: Callable[_P, _R]) -> Callable[_P, _R]:
+        signature = inspect.signature(function)
+        first_value = len(signature.parameters) - len(by_value) if by_value else sys.maxsize
+        if [*signature.parameters][first_value:] != [*by_value]:
+            raise TypeError(f"by_value must name the last parameters of {function.__name__}, in their order")
+
+        @lru_cache(maxsize)
+        def get_slot(*_key: Hashable) -> list[tuple[_R, object]]:
+            return []
+
+        @wraps(function)
+        def call(*args: _P.args, **kwargs: _P.kwargs) -> _R:
+            values = _list_arguments(signature.bind(*args, **kwargs)) if kwargs else args
+            objects = () if key else values[:first_value]
+            slot = get_slot(key(*values)) if key else get_slot(*map(id, objects), *values[first_value:])
+            if not slot:
+                # Keeping the objects alive stops Python from giving their ids to others.
+                slot.append((function(*args, **kwargs), objects))
+            return slot[0][0]
+
+        vars(call).update(cache_clear=get_slot.cache_clear, cache_info=get_slot.cache_info)
+        return call
+
+    return decorate
+
+
+def _list_arguments(bound: inspect.BoundArguments) -> tuple[Any, ...]:
+    bound.apply_defaults()
+    return tuple(bound.arguments.values())
 
 
 class EqualByContent:

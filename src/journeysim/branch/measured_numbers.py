@@ -11,14 +11,14 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from functools import cache, lru_cache
+from functools import cache
 
 import numpy as np
 
 from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals, list_open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Distribution, Journey, scale_distribution
 from journeysim.units import REFERENCE_MONDAY
 
@@ -93,12 +93,11 @@ def compare_with_measurements(journey: Journey) -> tuple[MeasurementComparison, 
 
     The comparisons follow the order of the measurements in the journey map.
     """
-    return _compare_with_measurements(IdentityKey(journey)) if journey.measured else ()
+    return _compare_with_measurements(journey) if journey.measured else ()
 
 
-@lru_cache(maxsize=16)
-def _compare_with_measurements(key: IdentityKey) -> tuple[MeasurementComparison, ...]:
-    journey: Journey = key.objects[0]
+@cache_by_identity(maxsize=16)
+def _compare_with_measurements(journey: Journey) -> tuple[MeasurementComparison, ...]:
     month = list_open_days(
         journey, REFERENCE_MONDAY, _OPEN_DAYS_PER_MONTH if journey.arrivals.recorded is None else None
     )

@@ -9,6 +9,7 @@ import ctypes
 import gc
 import sys
 from dataclasses import dataclass
+from inspect import isroutine
 
 from journeysim.market.projection.stored_baseline import StoredBaseline
 
@@ -64,8 +65,9 @@ class CacheSweeper:
         self._uses = 0
         modules = [module for name, module in sys.modules.copy().items() if name.startswith("journeysim.")]
         for value in (value for module in modules for value in list(vars(module).values())):
+            is_cached = isroutine(value) and hasattr(value, "cache_clear")
             # Caches without a size limit hold constants, such as the compiled library.
-            if hasattr(type(value), "cache_clear") and value.cache_info().maxsize is not None:
+            if is_cached and value.cache_info().maxsize is not None:
                 value.cache_clear()
         gc.collect()  # the command and its workers rarely run the garbage collector by themselves
         _release_free_memory()

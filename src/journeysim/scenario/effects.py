@@ -9,14 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
-from functools import lru_cache
 from typing import Any
 
 from pydantic import BaseModel
 
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import (
     REMOVE,
     Document,
@@ -99,14 +98,9 @@ class OptionEffect:
         return self.inert[0].hint if self.inert else lazy_format("list the option's changes under set")
 
 
+@cache_by_identity(maxsize=256)
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
     """Find which of a what-if option's changed settings can affect the simulation."""
-    return _find_effect(IdentityKey(option, baseline))
-
-
-@lru_cache(maxsize=256)
-def _find_effect(options: IdentityKey) -> OptionEffect:
-    option, baseline = options.objects
     effective: dict[Loc, None] = {}
     inert: dict[Loc, InertKey] = {}
     for path, before, after in _compare_options(option, baseline):

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, timedelta
-from functools import lru_cache
 from itertools import pairwise
 
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch import compute_daily_staff_cost
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
 from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
 from journeysim.scenario import Option
@@ -43,7 +42,7 @@ def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
     """
     closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
     for branch, reference in zip(_list_own_branches(option), _list_own_branches(baseline), strict=True):
-        closes = _apply_baseline_hours(IdentityKey(branch.journey, reference.journey)) is not branch.journey
+        closes = _apply_baseline_hours(branch.journey, reference.journey) is not branch.journey
         (closing if closes else others).append((branch, reference))
     if not closing:
         return ""
@@ -69,7 +68,7 @@ def _compute_unpaid_wages(
     """
     days = [begin + timedelta(days=number) for number in range((end - begin).days)]
     by_day = [
-        _compute_wages(_apply_baseline_hours(IdentityKey(branch.on(day), reference.on(day))), day)
+        _compute_wages(_apply_baseline_hours(branch.on(day), reference.on(day)), day)
         - _compute_wages(branch.on(day), day)
         for branch, reference in closing
         for day in days
@@ -96,14 +95,12 @@ def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
     )
 
 
-@lru_cache(maxsize=64)
-def _apply_baseline_hours(maps: IdentityKey) -> Journey:
+@cache_by_identity(maxsize=64)
+def _apply_baseline_hours(journey: Journey, reference: Journey) -> Journey:
     """Return a journey map with its opening hours replaced by those of a second map.
 
     The same object is returned if the hours already match.
     """
-    journey: Journey
-    journey, reference = maps.objects
     has_same_hours = (journey.hours, journey.arrivals) == (reference.hours, reference.arrivals)
     return journey if has_same_hours else journey.open_as(reference)
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import NamedTuple
 
 import numpy as np
 
+from journeysim.branch.model.day_plan import DayPlan
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
+from journeysim.journey import RecordedArrivals
 from journeysim.units import FloatArray, IntArray, array_to_ticks
 
 
@@ -25,7 +26,7 @@ class ArrivalProfile(NamedTuple):
         All dates of a log are pooled and times are interpolated between recorded arrivals, so that a rush on
         one date does not attract follow-ups.
         """
-        return _build_profile(IdentityKey(plan.day, plan.recorded))
+        return _build_profile(plan.day, plan.recorded)
 
     def to_ticks(self, shares: FloatArray) -> IntArray:
         """Convert shares from 0 to 1 to times before closing, in ticks."""
@@ -41,9 +42,8 @@ class ArrivalProfile(NamedTuple):
         return float(np.interp(tick, self.ticks, self.arrivals) / self.arrivals[-1])
 
 
-@lru_cache(maxsize=32)
-def _build_profile(key: IdentityKey) -> ArrivalProfile:
-    day, log = key.objects
+@cache_by_identity(maxsize=32)
+def _build_profile(day: DayPlan, log: RecordedArrivals | None) -> ArrivalProfile:
     ticks, arrivals = day.cumulative_arrivals
     if log is not None:
         recorded = array_to_ticks(log.minute)

@@ -24,15 +24,17 @@ from journeysim.branch.cases.timing import list_file_groups
 from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
 from journeysim.branch.engines.day_engine import DayEngine, EngineDay
 from journeysim.branch.engines.steps import NONE, OUTCOMES, StepArrays, make_endless_route_error
-from journeysim.branch.model.day_plan import TICKS_PER_DAY, OutsideRoster
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, OutsideRoster, ServerSchedule
 from journeysim.branch.model.funnel import format_unserved_cause
+from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.absence import draw_outside_rosters
 from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import EngineStatus, StructArray, case_loop
 from journeysim.compiled.case_loop import CaseDayInputs, CaseResult, CaseVisits, WaitEvent
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.journey.calendar.days import Calendar
 from journeysim.journey.checks.channel_hours import get_channel_hours
 from journeysim.units import NEVER, TICKS_PER_MINUTE, BoolArray, IntArray, to_ticks
 
@@ -60,7 +62,7 @@ class CompiledScheduler(CaseScheduler):
         shared, has_changed = cases.pack_today(
             today.journey, today.plan, self.timing, is_warm_up=today.is_warm_up
         )
-        self._inputs = _add_hours(IdentityKey(shared, today.plan)).replace(
+        self._inputs = _add_hours(shared, today.plan).replace(
             number=today.number,
             run_number=today.day.number,
             until=today.until,
@@ -122,7 +124,7 @@ class CompiledScheduler(CaseScheduler):
         today, rosters = self.today, draws.plan.day.outside_rosters
         if rosters:
             rosters = tuple(draw_outside_rosters(today.journey, rosters, today.day, today.streams))
-        return _list_duty_changes(IdentityKey(draws.plan, draws.capacity[0]), rosters, today.until)
+        return _list_duty_changes(draws.plan, draws.capacity[0], rosters, today.until)
 
     def _note_branch_day(self, day: EngineDay) -> None:
         duty = self._list_duty(day.draws)
@@ -270,12 +272,11 @@ def _to_columns(contacts: IntArray) -> IntArray:
     return contacts.reshape(-1, len(Contact._fields)).T
 
 
-@lru_cache(maxsize=64)
-def _add_hours(key: IdentityKey) -> CaseDayInputs:
+@cache_by_identity(maxsize=64)
+def _add_hours(shared: CaseDayInputs, plan: BranchPlan) -> CaseDayInputs:
     """Add the hours of a plan to the inputs from `CompiledCases.pack_today`, and room for the counts."""
-    shared, plan = key.objects
     day, profile = plan.day, ArrivalProfile.of(plan)
-    inputs: CaseDayInputs = shared.replace(
+    return shared.replace(
         opens=day.opens,
         closes=day.closes,
         pause_count=len(day.pauses),
@@ -287,7 +288,6 @@ def _add_hours(key: IdentityKey) -> CaseDayInputs:
         need_counts=np.zeros(len(plan.needs) * len(NEED_COUNTS), np.int64),
         busy=np.zeros(len(plan.groups), np.int64),
     )
-    return inputs
 
 
 @lru_cache(maxsize=64)
@@ -339,10 +339,11 @@ def _list_file_steps(cases: CompiledCases, today: ScheduledDay, work: StructArra
     return rows
 
 
-@lru_cache(maxsize=64)
-def _list_duty_changes(key: IdentityKey, outside: Sequence[OutsideRoster], until: int) -> StructArray:
+@cache_by_identity(maxsize=64, by_value=["outside", "until"])
+def _list_duty_changes(
+    plan: BranchPlan, capacity: Sequence[ServerSchedule], outside: Sequence[OutsideRoster], until: int
+) -> StructArray:
     """Return how many paid staff for files come or go when and, from closing, how many are on duty."""
-    plan, capacity = key.objects
     groups, closes, changes = list_file_groups(plan), plan.day.closes, []
     for group in groups:
         rosters, before = (capacity[group], plan.day.paid_rosters[group]), 0
@@ -373,15 +374,15 @@ def _pack_bank_days(today: ScheduledDay) -> dict[str, Any]:
     """Return the working days of all years that a delay or a time limit can reach."""
     first = (today.day.date - timedelta(today.number - today.first_number)).year
     last = (today.day.date + timedelta(today.until // TICKS_PER_DAY + MAX_WARM_UP_DAYS)).year
-    days = _flag_bank_days(IdentityKey(today.journey.calendar), first, last)
+    days = _flag_bank_days(today.journey.calendar, first, last)
     return {"is_bank_day": days, "date_count": days.size, "today": (today.day.date - date(first, 1, 1)).days}
 
 
-@lru_cache(maxsize=256)
-def _flag_bank_days(calendar: IdentityKey, first_year: int, last_year: int) -> BoolArray:
+@cache_by_identity(maxsize=256, by_value=["first_year", "last_year"])
+def _flag_bank_days(calendar: Calendar, first_year: int, last_year: int) -> BoolArray:
     if first_year < last_year:
         return np.concatenate(
             [_flag_bank_days(calendar, year, year) for year in range(first_year, last_year + 1)]
         )
     dates = range(date(first_year, 1, 1).toordinal(), date(first_year, 12, 31).toordinal() + 1)
-    return np.array([calendar.objects[0].is_bank_day(date.fromordinal(day)) for day in dates])
+    return np.array([calendar.is_bank_day(date.fromordinal(day)) for day in dates])

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import lru_cache
 
 import numpy as np
 
-from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.model.plan import BranchPlan, QueuePlan, TouchpointPlan
 from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
 from journeysim.units import BoolArray
 
@@ -30,8 +30,7 @@ class Timing:
 
 def compile_timing(journey: Journey, plan: BranchPlan, ruled: frozenset[str]) -> Timing:
     """Return the cached `Timing` of a map, given the touchpoints with custom rules."""
-    parts = plan.touchpoint_plans, plan.queue_plans, plan.follow_ups, plan.group_plans
-    return _compile_timing(IdentityKey(journey, *parts), ruled)
+    return _compile_timing(journey, plan.touchpoint_plans, plan.queue_plans, plan.follow_ups, ruled)
 
 
 def list_file_groups(plan: BranchPlan) -> list[int]:
@@ -40,44 +39,25 @@ def list_file_groups(plan: BranchPlan) -> list[int]:
     return sorted({group for queue in queues for group in plan.queue_plans[queue].groups})
 
 
-@lru_cache(maxsize=64)
-def _compile_timing(key: IdentityKey, ruled: frozenset[str]) -> Timing:
-    journey, points, queues, rules, _ = key.objects
+@cache_by_identity(maxsize=64, by_value=["ruled"])
+def _compile_timing(
+    journey: Journey,
+    points: Sequence[TouchpointPlan],
+    queues: Sequence[QueuePlan],
+    rules: Sequence[FollowUp],
+    ruled: frozenset[str],
+) -> Timing:
     names = {name: number for number, name in enumerate(journey.touchpoints)}
-    is_held = [
-        bool(journey.channels or rule.is_timed or rule.enquiries or points[rule.touchpoint].without_customer)
-        for rule in rules
-    ]
-    has_deadline = np.array([need.deadline is not None for need in journey.needs.values()])
-    is_open = has_deadline[:, None] | np.array(is_held, dtype=np.bool_)
-    reaches, begins_wait = np.eye(len(points), dtype=np.bool_), np.zeros(len(points), dtype=np.bool_)
-    timed = {rule.touchpoint for rule in rules if rule.is_timed}
-    for number, point in enumerate(points):
-        if point.without_customer:
-            timed.add(point.if_failed)
-            continue
-        for target in {
-            *point.route.targets.ravel().tolist(),
-            point.if_failed,
-            point.if_balked,
-            point.if_rejected,
-        }:
-            if target > LEAVE:
-                reaches[number, target % HOLDS_SERVER] = True
-            elif target < LEAVE and (rule := FollowUp.decode_target(target)) < len(rules):
-                begins_wait[number] |= is_open[:, rule].any()
+    is_open = _flag_open_waits(journey, points, rules)
+    reaches, begins_wait = _trace_moves(points, is_open.any(axis=0))
     has_queue = np.array([bool(point.queues) and not point.without_customer for point in points])
     # A custom rule can read any queue, and send the customer anywhere.
     has_rule = np.array([name in ruled for name in names])
     is_queued, needs_branch, leads_to_wait = (
         _flag_origins(reaches, each) for each in (has_queue, has_queue | has_rule, begins_wait | has_rule)
     )
-    in_person, on_files = (
-        {g for p in points if p.without_customer == is_file for q in p.queues for g in queues[q].groups}
-        for is_file in (False, True)
-    )
-    queues_matter = bool(ruled or (has_queue & leads_to_wait).any() or in_person & on_files)
-    contacts = [number for number in timed - {LEAVE} if not points[number].without_customer]
+    queues_matter = bool(ruled or (has_queue & leads_to_wait).any() or _find_shared_groups(points, queues))
+    contacts = _list_timed_contacts(points, rules)
     enquiries = [names[rule.enquiries[0]] for rule in rules if rule.enquiries]
     return Timing(
         is_held=is_open,
@@ -89,6 +69,49 @@ def _compile_timing(key: IdentityKey, ruled: frozenset[str]) -> Timing:
         queues_matter=queues_matter,
         is_interleaved=queues_matter and bool(needs_branch[contacts + enquiries].any()),
     )
+
+
+def _flag_open_waits(
+    journey: Journey, points: Sequence[TouchpointPlan], rules: Sequence[FollowUp]
+) -> BoolArray:
+    """Return whether each follow-up begins an open wait, with shape (needs, follow-ups)."""
+    is_held = [
+        bool(journey.channels or rule.is_timed or rule.enquiries or points[rule.touchpoint].without_customer)
+        for rule in rules
+    ]
+    has_deadline = np.array([need.deadline is not None for need in journey.needs.values()])
+    return has_deadline[:, None] | np.array(is_held, dtype=np.bool_)
+
+
+def _trace_moves(points: Sequence[TouchpointPlan], is_open: BoolArray) -> tuple[BoolArray, BoolArray]:
+    """Return the single moves between touchpoints, and the touchpoints that can begin an open wait."""
+    reaches, begins_wait = np.eye(len(points), dtype=np.bool_), np.zeros(len(points), dtype=np.bool_)
+    for number, point in enumerate(points):
+        if point.without_customer:
+            continue
+        fallbacks = point.if_failed, point.if_balked, point.if_rejected
+        for target in {*point.route.targets.ravel().tolist(), *fallbacks}:
+            if target > LEAVE:
+                reaches[number, target % HOLDS_SERVER] = True
+            elif target < LEAVE and (rule := FollowUp.decode_target(target)) < is_open.size:
+                begins_wait[number] |= is_open[rule]
+    return reaches, begins_wait
+
+
+def _find_shared_groups(points: Sequence[TouchpointPlan], queues: Sequence[QueuePlan]) -> set[int]:
+    """Return the staff groups that both serve customers and work on files."""
+    in_person, on_files = (
+        {g for p in points if p.without_customer == is_file for q in p.queues for g in queues[q].groups}
+        for is_file in (False, True)
+    )
+    return in_person & on_files
+
+
+def _list_timed_contacts(points: Sequence[TouchpointPlan], rules: Sequence[FollowUp]) -> list[int]:
+    """Return the touchpoints to which a customer can come back at a moment instead of on a date."""
+    timed = {rule.touchpoint for rule in rules if rule.is_timed}
+    timed |= {point.if_failed for point in points if point.without_customer}
+    return [number for number in timed - {LEAVE} if not points[number].without_customer]
 
 
 def _flag_origins(reaches: BoolArray, targets: BoolArray) -> BoolArray:

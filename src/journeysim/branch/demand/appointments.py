@@ -11,14 +11,13 @@ import math
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
-from functools import lru_cache
 from itertools import accumulate
 
 import numpy as np
 
 from journeysim.branch.model.day_plan import group_dates_by_plan, plan_day
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Appointments, BookedArrivals, Journey
 from journeysim.units import FloatArray
 
@@ -70,25 +69,25 @@ def compare_slots(
     ----------
     days : the dates on which slots are counted. Other dates are treated as closed.
     """
-    return _compare_slots(IdentityKey(baseline, option), tuple(days)) if days else None
+    return _compare_slots(baseline, option, tuple(days)) if days else None
 
 
-@lru_cache(maxsize=64)
+@cache_by_identity(maxsize=64, by_value=["days"])
 def _compare_slots(
-    maps: IdentityKey, days: tuple[date, ...]
+    baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> tuple[AppointmentSlots, AppointmentSlots] | None:
-    if any(_get_slot_interval_min(journey) is None for journey in maps.objects):
+    if any(_get_slot_interval_min(journey) is None for journey in (baseline, option)):
         return None
     first, counted = min(days), set(days)
     weeks = -(-((max(days) - first).days + 1) // 7)
     calendar = [first + timedelta(days=number) for number in range(7 * weeks)]
     baseline_slots, option_slots = (
         tuple(_count_slots(journey, day) if day in counted else 0 for day in calendar)
-        for journey in maps.objects
+        for journey in (baseline, option)
     )
     if not any(baseline_slots) or not any(option_slots):
         return None
-    baseline_share, option_share = (journey.arrivals.appointments.taken for journey in maps.objects)
+    baseline_share, option_share = (journey.arrivals.appointments.taken for journey in (baseline, option))
     demand = min(baseline_share, option_share) * sum(baseline_slots)
     if option_share != baseline_share or option_share == 1:
         demand = max(demand, option_share * sum(option_slots))
@@ -120,12 +119,11 @@ def compile_plan_with_bookings(baseline: Journey, option: Journey, days: Collect
     ----------
     days : the dates on which slots are counted.
     """
-    return _compile_plan_with_bookings(IdentityKey(baseline, option), tuple(days))
+    return _compile_plan_with_bookings(baseline, option, tuple(days))
 
 
-@lru_cache(maxsize=64)
-def _compile_plan_with_bookings(maps: IdentityKey, days: tuple[date, ...]) -> BranchPlan:
-    baseline, option = maps.objects
+@cache_by_identity(maxsize=64, by_value=["days"])
+def _compile_plan_with_bookings(baseline: Journey, option: Journey, days: tuple[date, ...]) -> BranchPlan:
     plan, rule, slots = (
         compile_map(option),
         option.arrivals.appointments,

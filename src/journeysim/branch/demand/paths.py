@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
-
 import numpy as np
 
 from journeysim.branch.model.plan import BranchPlan, compile_map
@@ -11,7 +9,7 @@ from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -45,7 +43,7 @@ def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatA
     if not touchpoints:
         return np.zeros(len(journey.segments))
     shares = np.diff(compile_map(journey).need_shares, axis=1, prepend=0.0)
-    return np.asarray((shares * _compute_reach_by_class(IdentityKey(journey), touchpoints)).sum(axis=1))
+    return np.asarray((shares * _compute_reach_by_class(journey, touchpoints)).sum(axis=1))
 
 
 def compute_queueing_share(journey: Journey) -> float:
@@ -57,18 +55,16 @@ def compute_queueing_share(journey: Journey) -> float:
     if log is not None and log.need is not None:
         needs = np.bincount(log.need, minlength=needs.shape[1]) / log.need.size
     with_queue = frozenset(name for name, point in journey.touchpoints.items() if point.queue is not None)
-    return float(
-        (segments[:, None] * needs * _compute_reach_by_class(IdentityKey(journey), with_queue)).sum()
-    )
+    return float((segments[:, None] * needs * _compute_reach_by_class(journey, with_queue)).sum())
 
 
-@lru_cache(maxsize=64)
-def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> FloatArray:
+@cache_by_identity(maxsize=64, by_value=["touchpoints"])
+def _compute_reach_by_class(journey: Journey, touchpoints: frozenset[str]) -> FloatArray:
     """Return the probability that a visit reaches any of the given touchpoints.
 
     The shape is (segments, needs).
     """
-    plan = compile_map(key.objects[0])
+    plan = compile_map(journey)
     segments, needs = plan.need_shares.shape
     targets = _find_touchpoint_indices(plan, touchpoints)
     # Indexed by customer class and touchpoint. The last column represents having left the branch.

@@ -6,12 +6,12 @@ a failed service is turned away.
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from datetime import date
-from functools import lru_cache
 
 from journeysim.branch.model.day_plan import DayPlan, plan_day
 from journeysim.branch.model.plan import compile_map
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import Journey
 
 
@@ -19,29 +19,24 @@ def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) ->
     """Return the touchpoints that a what-if option leaves without their usual staff on a date."""
     if (day_plan := plan_day(option, day)) is None or (usual := plan_day(baseline, day)) is None:
         return frozenset()
-    return _find_unstaffed_in_plans(IdentityKey(baseline, usual, option, day_plan))
+    return _find_unstaffed_in_plans(baseline, usual, option, day_plan)
 
 
+def _make_roster_key(baseline: Journey, option: Journey, days: tuple[date, ...]) -> Hashable:
+    # Parameter sampling changes only a map's numbers, so its rosters and document identify the result.
+    return IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days
+
+
+@cache_by_identity(maxsize=256, key=_make_roster_key)
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
     """Return whether an option leaves a normally staffed touchpoint unstaffed on at least one date."""
-    # Parameter sampling changes only a map's numbers, so its rosters and document identify the result.
-    cached = _get_result_cache(
-        IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days
-    )
-    if not cached:
-        cached.append(any(find_unstaffed_touchpoints(baseline, option, day) for day in days))
-    return cached[0]
+    return any(find_unstaffed_touchpoints(baseline, option, day) for day in days)
 
 
-@lru_cache(maxsize=256)
-def _get_result_cache(maps: IdentityKey, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
-    """Return the list in which `has_unstaffed_touchpoints` caches its result."""
-    return []
-
-
-@lru_cache(maxsize=256)
-def _find_unstaffed_in_plans(key: IdentityKey) -> frozenset[str]:
-    baseline, usual, option, day_plan = key.objects
+@cache_by_identity(maxsize=256)
+def _find_unstaffed_in_plans(
+    baseline: Journey, usual: DayPlan, option: Journey, day_plan: DayPlan
+) -> frozenset[str]:
     lost = _find_staffed_touchpoints(baseline, usual) - _find_staffed_touchpoints(option, day_plan)
     return lost.intersection(option.touchpoints)
 

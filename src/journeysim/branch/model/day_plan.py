@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value, get_value_for_date
 from journeysim.journey.checks.own_shifts import (
     count_days_to_reopening,
@@ -244,7 +244,7 @@ NO_DAY = DayPlan(0, 0, (), True, (), (), (), (), ())
 
 def plan_day(journey: Journey, day: date) -> DayPlan | None:
     """Return the opening hours, arrival rates and rosters of a date, or None if the branch is closed."""
-    plans = _get_plan_cache(IdentityKey(journey))
+    plans = _get_plan_cache(journey)
     if day not in plans:
         outside = _plan_outside_rosters(journey, day)
         kind = journey.kind_of(day), outside
@@ -255,20 +255,17 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
 
 
 def _plan_outside_rosters(journey: Journey, day: date) -> tuple[OutsideRoster, ...]:
-    groups, cached = _get_outside_cache(IdentityKey(journey))
+    groups, cached = _get_outside_cache(journey)
     if groups and day not in cached and journey.hours_on(day):
         cached[day] = tuple(build_outside_roster(journey, group, day) for group in groups)
     return cached.get(day, ())
 
 
-@lru_cache(maxsize=256)
-def _get_outside_cache(key: IdentityKey) -> tuple[tuple[str, ...], dict[Hashable, tuple[OutsideRoster, ...]]]:
+@cache_by_identity(maxsize=256)
+def _get_outside_cache(journey: Journey) -> tuple[tuple[str, ...], dict[Hashable, tuple[OutsideRoster, ...]]]:
     """Return the groups that follow their own shifts, and their rosters by date for all parameter samples."""
-    (journey,) = key.objects
     groups = list_groups_with_own_shifts(journey)
-    shared = (
-        get_calendar_cache(IdentityKey(journey.calendar, journey.staff, journey.document)) if groups else {}
-    )
+    shared = get_calendar_cache(journey.calendar, journey.staff, journey.document) if groups else {}
     return groups, shared
 
 
@@ -306,8 +303,8 @@ def is_open_overnight(journey: Journey, day: date) -> bool:
     return today is not None and tomorrow is not None and today.closes == tomorrow.opens + TICKS_PER_DAY
 
 
-@lru_cache(maxsize=256)
-def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
+@cache_by_identity(maxsize=256)
+def _get_plan_cache(journey: Journey) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
     """Return the cache of a journey map's daily opening hours, arrival rates and rosters.
 
     The cache is keyed by date and by day type.
@@ -317,7 +314,7 @@ def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa
 
 def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple[date, int], ...]:
     """Group the open dates that have the same schedule, and return each group's first date and size."""
-    cached, key = get_calendar_cache(IdentityKey(journey.calendar)), tuple(days)
+    cached, key = get_calendar_cache(journey.calendar), tuple(days)
     if key not in cached:
         plans = {day: plan for day in key if (plan := plan_day(journey, day)) is not None}
         first = {id(plan): day for day, plan in reversed(plans.items())}
@@ -328,8 +325,8 @@ def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple
     return equivalent
 
 
-@lru_cache(maxsize=256)
-def get_calendar_cache(calendars: IdentityKey) -> dict[Hashable, Any]:  # noqa: ARG001
+@cache_by_identity(maxsize=256)
+def get_calendar_cache(*calendars: object) -> dict[Hashable, Any]:  # noqa: ARG001
     """Return a cache of date calculations, shared by all journey maps with the same calendar.
 
     Maps that differ only in parameter values share their calendar.
@@ -550,13 +547,12 @@ def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
     index = years_before * _MAX_SEARCH_DAYS
     start = day.date - timedelta(days=day.number + index)
     years = years_before + 1 + max(day.number, 0) // _MAX_SEARCH_DAYS
-    opened = _accumulate_open_ticks(IdentityKey(journey), start, years)
+    opened = _accumulate_open_ticks(journey, start, years)
     return int(opened[index + day.number] - opened[index])
 
 
-@lru_cache(maxsize=64)
-def _accumulate_open_ticks(key: IdentityKey, first: date, years: int) -> IntArray:
-    (journey,) = key.objects
+@cache_by_identity(maxsize=64, by_value=["first", "years"])
+def _accumulate_open_ticks(journey: Journey, first: date, years: int) -> IntArray:
     dates = (first + timedelta(days=number) for number in range(years * _MAX_SEARCH_DAYS))
     hours = [journey.hours_on(day) for day in dates]
     opened = [0 if day is None else to_ticks(day.close_min) - to_ticks(day.open_min) for day in hours]

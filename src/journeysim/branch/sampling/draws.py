@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property, lru_cache
+from functools import cached_property
 
 import numpy as np
 
@@ -21,6 +21,7 @@ from journeysim.branch.model.day_plan import (
     count_prior_open_ticks,
 )
 from journeysim.branch.model.plan import BranchPlan, TouchpointPlan
+from journeysim.branch.model.queue_rules import QueueRulesPlan
 from journeysim.branch.sampling.absence import rosters_after_absence
 from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays, find_log_rows, is_booked_visit
 from journeysim.branch.sampling.durations import (
@@ -32,7 +33,7 @@ from journeysim.branch.sampling.durations import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.compiled import RULE_DRAWS_DTYPE, StructArray
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import Distribution, Journey
 from journeysim.units import (
     MAX_DURATION_TICKS,
@@ -110,7 +111,7 @@ class Draws:
 
     def describe_acceptable_wait(self) -> tuple[DurationTable, StructArray, list[int]]:
         """Return the distributions of `acceptable_wait`, their keys, and their indices by class."""
-        table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
+        table, by_class = _compile_acceptable_waits(self.plan.acceptable_wait)
         return table, table.make_keys(self.streams, [""]), by_class
 
     @cached_property
@@ -246,10 +247,10 @@ class Draws:
         return np.array([point.route.choose(u, self.customer_class, situation) for situation in situations])
 
 
-@lru_cache(maxsize=64)
-def _compile_acceptable_waits(by_class: IdentityKey) -> tuple[DurationTable, list[int]]:
+@cache_by_identity(maxsize=64)
+def _compile_acceptable_waits(by_class: Sequence[Distribution | None]) -> tuple[DurationTable, list[int]]:
     table = DurationTable()
-    return table, table.add_by_class(by_class.objects[0], table.add_stream("acceptable wait"))
+    return table, table.add_by_class(by_class, table.add_stream("acceptable wait"))
 
 
 def draw_acceptable_callback_min(
@@ -259,19 +260,20 @@ def draw_acceptable_callback_min(
 
     Every result is above 0. ``queue`` holds the queue in which each customer accepted the callback.
     """
-    table, by_queue = _compile_callback_waits(IdentityKey(plan.queue_rules))
+    assert plan.queue_rules is not None  # only they offer callbacks
+    table, by_queue = _compile_callback_waits(plan.queue_rules)
     number = by_queue[queue, callers.segment * len(plan.needs) + callers.need]
     minutes = draw_table_minutes(table, number, table.make_keys(streams, [""]), callers.draw_id, streams)
     return np.maximum(minutes, 1 / TICKS_PER_MINUTE)
 
 
-@lru_cache(maxsize=64)
-def _compile_callback_waits(key: IdentityKey) -> tuple[DurationTable, IntArray]:
+@cache_by_identity(maxsize=64)
+def _compile_callback_waits(rules: QueueRulesPlan) -> tuple[DurationTable, IntArray]:
     """Build a table of the distributions of how long customers are willing to wait for a callback.
 
     The indices into the table are also returned, by queue and customer class.
     """
-    table, by_queue = DurationTable(), [line.callback_acceptable for line in key.objects[0].lines]
+    table, by_queue = DurationTable(), [line.callback_acceptable for line in rules.lines]
     stream, unset = table.add_stream("callback/acceptable"), [None] * max(map(len, by_queue))
     return table, np.array([table.add_by_class(by_class or unset, stream) for by_class in by_queue])
 
@@ -281,13 +283,15 @@ def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[Touchpoint
 
     All days of a journey map share the table.
     """
-    return _compile_durations(IdentityKey(plan.touchpoints, plan.touchpoint_plans))
+    return _compile_durations(plan.touchpoints, plan.touchpoint_plans)
 
 
-@lru_cache(maxsize=64)
-def _compile_durations(names_and_plans: IdentityKey) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
+@cache_by_identity(maxsize=64)
+def _compile_durations(
+    names: Sequence[str], points: Sequence[TouchpointPlan]
+) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
     table, durations = DurationTable(), []
-    for name, point in zip(*names_and_plans.objects, strict=True):
+    for name, point in zip(names, points, strict=True):
         first, *_ = [table.add_stream(f"{stream}\0{name}\0") for stream in STEP_STREAMS]
         quantities = (point.service_time, point.wrap_up, point.patience)
         numbers = [table.add_by_class(by_class, stream) for stream, by_class in enumerate(quantities, first)]
@@ -310,7 +314,7 @@ def draw_capacities(
     full_rosters = dict(zip(plan.groups, plan.day.rosters, strict=True))
     after_absence = rosters_after_absence(journey, full_rosters, days, streams)
     if not after_absence and all(group.breakdown is None for group in plan.group_plans):
-        return _repeat_rosters(IdentityKey(*plan.day.rosters), len(days))
+        return _repeat_rosters(plan.day.rosters, len(days))
     begins = [count_prior_open_ticks(journey, day) for day in days]
     groups = [
         after_absence.get(name, [roster] * len(days))
@@ -321,13 +325,13 @@ def draw_capacities(
     return tuple(zip(*groups, strict=True))
 
 
-@lru_cache(maxsize=1024)
-def _repeat_rosters(rosters: IdentityKey, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
+@cache_by_identity(maxsize=1024, key=lambda rosters, days: (IdentityKey(*rosters), days))
+def _repeat_rosters(rosters: tuple[ServerSchedule, ...], days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
     """Return a cached tuple that repeats the same staff rosters for each day.
 
     Because of the cache, all replications share one object.
     """
-    return (rosters.objects,) * days
+    return (rosters,) * days
 
 
 def _draw_machine_capacities(

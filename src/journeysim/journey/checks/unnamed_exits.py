@@ -10,14 +10,13 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from functools import lru_cache
 from itertools import product
 from typing import Any, NamedTuple
 
 import numpy as np
 import yaml
 
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey.checks.outcomes import (
     flag_needs_reaching_outcomes,
     iter_reachable_rules,
@@ -73,16 +72,15 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
     -------
     The touchpoints at which these cases end; empty if the option can be ranked.
     """
-    return tuple(dict.fromkeys(name for name, _need in _find_changed_exits(IdentityKey(baseline, option))))
+    return tuple(dict.fromkeys(name for name, _need in _find_changed_exits(baseline, option)))
 
 
-@lru_cache(maxsize=256)
-def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
+@cache_by_identity(maxsize=256)
+def _find_changed_exits(baseline: Journey, option: Journey) -> tuple[tuple[str, str], ...]:
     """Find where two models differ in how many customers leave without an outcome.
 
     Return the (touchpoint, need) pair of each such unnamed exit.
     """
-    baseline, option = maps.objects
     has_delays = any(
         rule.after is not None for each in (baseline, option) for _, rule in each.parts_of(RoutingRule)
     )
@@ -252,9 +250,7 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
     baseline : the baseline map.
     options : the maps of the options that cannot be ranked, by option name.
     """
-    changed = [
-        pair for option in options.values() for pair in _find_changed_exits(IdentityKey(baseline, option))
-    ]
+    changed = [pair for option in options.values() for pair in _find_changed_exits(baseline, option)]
     if not changed:
         return []
     needs = {need for _, need in changed}

@@ -6,12 +6,12 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, timedelta
-from functools import cached_property, lru_cache
+from functools import cached_property
 from typing import Annotated, Literal
 
 from pydantic import Field, PrivateAttr, Strict
 
-from journeysim.identity_key import IdentityKey
+from journeysim.identity_key import cache_by_identity
 from journeysim.journey.calendar.days import (
     Calendar,
     DayKey,
@@ -533,14 +533,7 @@ class StaffGroup(StrictModel):
     def is_planned(self, calendar: Calendar, day: date) -> bool:
         """Return whether any shifts are planned in the calendar week (Monday to Sunday) of a date."""
         monday = day - timedelta(days=day.weekday())
-        planned = _get_planned_weeks_cache(IdentityKey(calendar, self.shifts, self._named_table))
-        if monday not in planned:
-            week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
-            table, shifts = self._named_table, (self.shifts or {}).values()
-            planned[monday] = any(table is not None and table.has(date_) for date_ in week) or any(
-                shift.is_worked_on(calendar, date_) for date_ in week for shift in shifts
-            )
-        return planned[monday]
+        return _is_week_planned(calendar, self.shifts, self._named_table, monday)
 
     def people_on(
         self, calendar: Calendar, day: date, hours: OpeningHours | None
@@ -635,13 +628,16 @@ class StaffGroup(StrictModel):
         return sorted((int(minute), int(str(count))) for minute, count in self.count.items())
 
 
-@lru_cache(maxsize=256)
-def _get_planned_weeks_cache(key: IdentityKey) -> dict[date, bool]:  # noqa: ARG001
-    """Return the cache that records which calendar weeks have planned shifts.
-
-    It is keyed by Monday, and saves `StaffGroup.is_planned` from rescanning all shifts daily.
-    """
-    return {}
+@cache_by_identity(maxsize=4096, by_value=["monday"])
+def _is_week_planned(
+    calendar: Calendar, shifts: Mapping[str, Shift] | None, table: RosterTable | None, monday: date
+) -> bool:
+    """Return whether a roster table or a shift covers any day of a week."""
+    week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
+    is_in_table = table is not None and any(map(table.has, week))
+    return is_in_table or any(
+        shift.is_worked_on(calendar, day) for day in week for shift in (shifts or {}).values()
+    )
 
 
 def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: OpeningHours) -> StepFunction:
