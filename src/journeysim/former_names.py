@@ -3,6 +3,7 @@
 The table covers the imports that released guides and notebooks use, and the names in the ``__all__`` of each
 top-level package in version 0.4.1, and of ``demo`` in 0.7.0. Using a renamed name issues a
 `DeprecationWarning`, but using a name that only moved does not. The package itself uses none of these names.
+Each former module is a small file, such as ``demo.py``, that forwards its names or stands for a moved module.
 """
 
 from __future__ import annotations
@@ -10,9 +11,7 @@ from __future__ import annotations
 import importlib
 import sys
 import warnings
-from collections.abc import Callable, Sequence
-from importlib.machinery import ModuleSpec, PathFinder
-from types import ModuleType
+from collections.abc import Callable
 
 FORMER_NAMES: dict[str, dict[str, str]] = {
     "answer": {
@@ -488,39 +487,3 @@ def forward_former_names(module: str) -> Callable[[str], object]:
 
     vars(sys.modules[module])["__getattr__"] = resolve
     return resolve
-
-
-class FormerModuleFinder:
-    """An import hook for the former names of modules."""
-
-    def find_spec(self, fullname: str, path: Sequence[str] | None, *_: object) -> ModuleSpec | None:
-        """Return an import spec if ``fullname`` is the old name of a module, and otherwise None."""
-        if not fullname.startswith(_PREFIX):
-            return None
-        is_former = fullname.removeprefix(_PREFIX) in FORMER_NAMES or _find_moved_module(fullname)
-        # After `git pull`, a former package's folder can remain for its bytecode. It has no origin.
-        if not is_former or getattr(PathFinder.find_spec(fullname, path), "origin", None):
-            return None
-        return ModuleSpec(fullname, self)  # type: ignore[arg-type]
-
-    def create_module(self, _: ModuleSpec) -> None:
-        """Return None, so that the import system creates the module in the usual way."""
-
-    def exec_module(self, module: ModuleType) -> None:
-        """Make an import of a module's former name lead to the code's current location.
-
-        A module that moved as a whole gets an alias. Otherwise, each former name is forwarded.
-        """
-        name = module.__name__
-        if moved := _find_moved_module(name):
-            sys.modules[name] = importlib.import_module(_PREFIX + moved)
-        else:
-            vars(module).update(__all__=list(FORMER_NAMES[name.removeprefix(_PREFIX)]), __path__=[])
-            forward_former_names(name)
-
-
-def _find_moved_module(fullname: str) -> str | None:
-    """Return the current name of a module that moved as a whole, or None."""
-    package, _, name = fullname.removeprefix(_PREFIX).rpartition(".")
-    target = FORMER_NAMES.get(package, {}).get(name)
-    return None if target is None or ":" in target else target

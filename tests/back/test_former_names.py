@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 import journeysim
-from journeysim.former_names import FORMER_NAMES, FormerModuleFinder
+from journeysim.former_names import FORMER_NAMES
 from journeysim.search import Change
 
 _LINES = Path(__file__).with_name("exports-0.4.1.txt").read_text(encoding="utf-8").replace("\n    ", " ")
@@ -82,11 +82,16 @@ def test_unknown_names_and_modules_still_fail():
         importlib.import_module("journeysim.branch.luck")
 
 
-def test_leftover_folder_does_not_hide_a_former_package(tmp_path):
-    (tmp_path / "demo" / "__pycache__").mkdir(parents=True)
-    assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]).loader is not None
-    (tmp_path / "demo" / "__init__.py").touch()
-    assert FormerModuleFinder().find_spec("journeysim.demo", [str(tmp_path)]) is None
+def test_no_import_hook_is_installed():
+    assert not [finder for finder in sys.meta_path if finder.__module__.startswith("journeysim")]
+
+
+@pytest.mark.parametrize("name", ["demo", "experiment", "exploration", "market.market_metrics"])
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")
+def test_a_former_module_exports_all_its_names(name):
+    imported = {}
+    exec(f"from journeysim.{name} import *", {}, imported)
+    assert imported.keys() == FORMER_NAMES[name].keys()
 
 
 def test_demo_has_the_names_of_0_7_0():
