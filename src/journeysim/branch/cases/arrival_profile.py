@@ -50,5 +50,5 @@ def _build_profile(day: DayPlan, log: RecordedArrivals | None) -> ArrivalProfile
         inside = np.sort(recorded[(recorded >= day.opens) & (recorded < day.closes)])
         ticks = np.concatenate([[day.opens], inside, [day.closes]])
         arrivals = np.arange(ticks.size, dtype=np.float64)
-    ticks = ticks.astype(np.float64)
-    return ArrivalProfile(ticks, arrivals if arrivals[-1] else ticks - ticks[0])
+    times = ticks.astype(np.float64)
+    return ArrivalProfile(times, arrivals if arrivals[-1] else times - times[0])

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from datetime import date, timedelta
 from functools import lru_cache, partial
 from itertools import compress, islice, product
-from typing import Any
+from typing import Any, cast
 
 import numpy as np
 
@@ -124,7 +124,8 @@ class CompiledScheduler(CaseScheduler):
         today, rosters = self.today, draws.plan.day.outside_rosters
         if rosters:
             rosters = tuple(draw_outside_rosters(today.journey, rosters, today.day, today.streams))
-        return _list_duty_changes(draws.plan, draws.capacity[0], rosters, today.until)
+        capacity = cast(Sequence[ServerSchedule], draws.capacity[0])  # cases are scheduled day by day
+        return _list_duty_changes(draws.plan, capacity, rosters, today.until)
 
     def _note_branch_day(self, day: EngineDay) -> None:
         duty = self._list_duty(day.draws)
@@ -341,7 +342,10 @@ def _list_file_steps(cases: CompiledCases, today: ScheduledDay, work: StructArra
 
 @cache_by_identity(maxsize=64, by_value=["outside", "until"])
 def _list_duty_changes(
-    plan: BranchPlan, capacity: Sequence[ServerSchedule], outside: Sequence[OutsideRoster], until: int
+    plan: BranchPlan,
+    capacity: Sequence[ServerSchedule],
+    outside: Sequence[OutsideRoster],
+    until: int,
 ) -> StructArray:
     """Return how many paid staff for files come or go when and, from closing, how many are on duty."""
     groups, closes, changes = list_file_groups(plan), plan.day.closes, []

@@ -49,7 +49,7 @@ def _compile_timing(
 ) -> Timing:
     names = {name: number for number, name in enumerate(journey.touchpoints)}
     is_open = _flag_open_waits(journey, points, rules)
-    reaches, begins_wait = _trace_moves(points, is_open.any(axis=0))
+    reaches, begins_wait = _trace_moves(points, is_open)
     has_queue = np.array([bool(point.queues) and not point.without_customer for point in points])
     # A custom rule can read any queue, and send the customer anywhere.
     has_rule = np.array([name in ruled for name in names])
@@ -93,8 +93,8 @@ def _trace_moves(points: Sequence[TouchpointPlan], is_open: BoolArray) -> tuple[
         for target in {*point.route.targets.ravel().tolist(), *fallbacks}:
             if target > LEAVE:
                 reaches[number, target % HOLDS_SERVER] = True
-            elif target < LEAVE and (rule := FollowUp.decode_target(target)) < is_open.size:
-                begins_wait[number] |= is_open[rule]
+            elif target < LEAVE and (rule := FollowUp.decode_target(target)) < is_open.shape[1]:
+                begins_wait[number] |= is_open[:, rule].any()
     return reaches, begins_wait
 
 

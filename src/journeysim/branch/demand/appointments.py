@@ -87,7 +87,8 @@ def _compare_slots(
     )
     if not any(baseline_slots) or not any(option_slots):
         return None
-    baseline_share, option_share = (journey.arrivals.appointments.taken for journey in (baseline, option))
+    rules = baseline.arrivals.appointments, option.arrivals.appointments
+    baseline_share, option_share = (rule.taken for rule in rules if rule is not None)
     demand = min(baseline_share, option_share) * sum(baseline_slots)
     if option_share != baseline_share or option_share == 1:
         demand = max(demand, option_share * sum(option_slots))
@@ -129,7 +130,7 @@ def _compile_plan_with_bookings(baseline: Journey, option: Journey, days: tuple[
         option.arrivals.appointments,
         compare_slots(baseline, option, days),
     )
-    if slots is None or math.isclose(slots[1].booked_share, rule.taken):
+    if rule is None or slots is None or math.isclose(slots[1].booked_share, rule.taken):
         return plan
     return replace(plan, appointments=rule.model_copy(update={"taken": slots[1].booked_share}))
 
