@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from copy import copy
 from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.branch import DrawCache, RandomStreams
+from journeysim.branch import RandomStreams
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.customers.shock import replace_shock
 from journeysim.market.dynamics.bank_choice import BankChoiceSet
@@ -29,7 +28,6 @@ class ReputationSnapshot:
     left_bank: IntArray  # as in `State`; needed for churn contagion
     left_month: IntArray
     public_reputation: FloatArray  # as in `OptionState`
-    source: OptionState  # the option from which the snapshot was taken
     shock: FloatArray | None = None  # as in `State`
 
     @classmethod
@@ -41,7 +39,6 @@ class ReputationSnapshot:
             state.left_bank.copy(),
             state.left_month.copy(),
             np.array(option.public_reputation),
-            option,
             copy(state.shock),
         )
 
@@ -59,34 +56,24 @@ class ReputationSnapshot:
         return all(map(np.array_equal, mine, theirs))
 
 
-def share_snapshot(memo: DrawCache, month: int, take: Callable[[], ReputationSnapshot]) -> ReputationSnapshot:
-    """Return the banks' baseline reputations for a given month, using a cache.
-
-    If the cache has no snapshot yet, ``take`` is called to create one.
-    """
-    snapshot: ReputationSnapshot = memo.get_or_compute(("reputation", month), take)
-    return snapshot
-
-
 def compute_counterfactual_flows(
     option: OptionState,
+    baseline: ReputationSnapshot,
     banks: BankChoiceSet,
     effects: ProgrammeEffects | None,
     month: int,
     streams: RandomStreams,
-    memo: DrawCache,
 ) -> CustomerFlows | None:
     """Return expected customer gains and losses as if a change had not affected word of mouth.
 
-    The baseline's word of mouth is used instead. In each month, the first call must be for the baseline.
+    The baseline's word of mouth is used instead.
 
     Returns
     -------
     The expected flows of the simulated people, or None if the option's word of mouth is identical to the
     baseline's.
     """
-    baseline = share_snapshot(memo, month, lambda: ReputationSnapshot.from_option(option))
-    if baseline.source is option or baseline.matches(option):
+    if baseline.matches(option):
         return None
     state = replace(
         replace_shock(option.state, baseline.shock),
