@@ -6,6 +6,7 @@ import importlib
 import importlib.metadata
 import pkgutil
 import re
+import tomllib
 from collections import defaultdict
 
 import pytest
@@ -39,6 +40,20 @@ def test_an_unknown_name_is_an_attribute_error():
         _ = journeysim.fly
 
 
+def test_only_the_conveniences_import_upwards_even_for_types():
+    """The import linter does not see imports under ``TYPE_CHECKING``."""
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+    layers = ["__init__", *project["tool"]["importlinter"]["contracts"][0]["layers"]]
+    depth = {name: number for number, layer in enumerate(layers) for name in re.findall(r"\w+", layer)}
+    source, upward = ROOT / "src/journeysim", set()
+    for path in source.rglob("*.py"):
+        own = depth[path.relative_to(source).with_suffix("").parts[0]]
+        packages = re.findall(r"\n +from journeysim\.(\w+)", path.read_text(encoding="utf-8"))
+        if any(depth[package] < own for package in packages):
+            upward.add(path.name)
+    assert upward == {"shortcuts.py", "run_result.py", "variant_comparison.py"}
+
+
 def test_subpackages_export_only_names_used_elsewhere():
     """`calibration`, `report` and `search` are public, so test_interface.py checks their names."""
     imported = defaultdict(set)
@@ -56,6 +71,7 @@ def test_subpackages_export_only_names_used_elsewhere():
     for package, names in re.findall(r"^(?:journeysim\.)?(\w+):(.*(?:\n +.*)*)", released, re.MULTILINE):
         former = FORMER_NAMES.get(package, {})
         imported[package] |= {former.get(name, name).rpartition(":")[2] for name in names.split()}
+    imported["exploration"] |= {*FORMER_NAMES["exploration"]}
     promised = (ROOT / "docs/reference/interface.txt").read_text(encoding="utf-8")
     unused = [
         f"{module.name}.{name}"

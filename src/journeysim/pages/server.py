@@ -10,20 +10,16 @@ import json
 import os
 import sys
 import threading
-from collections.abc import Mapping
+from collections.abc import Container, Iterator, Mapping
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from socketserver import TCPServer
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 from urllib.parse import parse_qsl, urlsplit
 
 from journeysim.errors import InputError
 from journeysim.language import LANGUAGES, lazy_format, render_message
-
-if TYPE_CHECKING:
-    from journeysim.explore.live import LivePage
-    from journeysim.teach.lunch import LunchGame
 
 LOOPBACK = "127.0.0.1"
 DEFAULT_PORT = 8765
@@ -48,6 +44,30 @@ class InvalidQueryError(ValueError):
     """
 
 
+class StreamingPage(Protocol):
+    """A page whose results are computed while it is open."""
+
+    def render_html(self) -> str:
+        """Return the page, or raise `InputError`."""
+
+    def stream_results(self, query: str) -> Iterator[bytes]:
+        """Return the results for a query string as lines of JSON, or raise `InvalidQueryError`."""
+
+    def close(self) -> None:
+        """Stop computing."""
+
+
+class YearSource(Protocol):
+    """A source of the yearly results of some plans."""
+
+    @property
+    def plans(self) -> Container[str]:
+        """The plans that a page may ask about."""
+
+    def request_year(self, plan: str) -> dict[str, float]:
+        """Return a plan's result or, until that is known, the progress towards it."""
+
+
 class PageServer(ThreadingHTTPServer):
     """A local HTTP server for the web pages of training lessons and what-if analysis.
 
@@ -67,14 +87,14 @@ class PageServer(ThreadingHTTPServer):
         self,
         page: str | None,
         port: int = 0,
-        lunch_games: Mapping[str, LunchGame] = MappingProxyType({}),
-        what_if: LivePage | None = None,
+        lunch_games: Mapping[str, YearSource] = MappingProxyType({}),
+        what_if: StreamingPage | None = None,
     ) -> None:
         self.page = None if page is None else page.encode()
         self.lunch_games = lunch_games
         self.is_complete = threading.Event()
         # A server that cannot get its port closes itself, and the caller may retry with the same page.
-        self.what_if: LivePage | None = None
+        self.what_if: StreamingPage | None = None
         super().__init__((LOOPBACK, port), _PageRequestHandler)
         self.what_if = what_if
 
@@ -138,14 +158,14 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         else:
             self._respond(HTTPStatus.NOT_FOUND)
 
-    def _send_what_if_page(self, what_if: LivePage) -> None:
+    def _send_what_if_page(self, what_if: StreamingPage) -> None:
         try:
             self._respond(HTTPStatus.OK, what_if.render_html().encode(), _HTML)
         except InputError as error:
             explanation = "\n\n".join(map(error.in_language, LANGUAGES))
             self._respond(HTTPStatus.UNPROCESSABLE_ENTITY, explanation.encode(), _TEXT)
 
-    def _stream_what_if_results(self, what_if: LivePage, query: str) -> None:
+    def _stream_what_if_results(self, what_if: StreamingPage, query: str) -> None:
         """Stream simulation results to the browser as the estimates improve."""
         try:
             lines = what_if.stream_results(query)
@@ -186,7 +206,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         """
         target = urlsplit(self.path)
         query = dict(parse_qsl(target.query))
-        lunch, plan = self.server.lunch_games.get(query.get("game", "")), query.get("plan")
+        lunch, plan = self.server.lunch_games.get(query.get("game", "")), query.get("plan", "")
         return lunch.request_year(plan) if target.path == "/year" and lunch and plan in lunch.plans else None
 
     def _respond(self, status: HTTPStatus, content: bytes = b"", kind: str = "text/plain") -> None:

@@ -6,9 +6,7 @@ const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "give 
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
 const { animation, language } = pageData;
-const translate = (text) => pageData.words[language][text] ?? text;
-const { format: formatNumber } = new Intl.NumberFormat(language);
-document.documentElement.lang = language === "zh" ? "zh-CN" : language;
+setWording(language);
 
 const player = new JourneyPlayer($("main"), animation, () => setPlaying(false));
 const state = { isPlaying: false, lastFrame: null, featured: -1 };

@@ -6,7 +6,7 @@ const MIN_TEXT_SCALE = 0.5;
 const ROW_NAMES = { today: "Today", what_if: "What if" };
 
 const state = {
-  language: chooseLanguage(),
+  language: null,
   values: {}, // the sliders that differ from today, by name
   option: null, // the scenario's own option that is shown instead
   model: header.model,
@@ -17,6 +17,7 @@ const state = {
   story: 0, // the number of the story that the town follows; the fraction is the progress of its animation
   isPlaying: !reducedMotionQuery.matches,
 };
+setLanguage(chooseLanguage());
 const results = pageData.pack ? new StoredResults() : new LiveResults();
 
 function chooseLanguage() {
@@ -194,7 +195,6 @@ function renderAnswer() {
 }
 
 function renderLabels() {
-  document.documentElement.lang = state.language === "zh" ? "zh-CN" : state.language;
   document.title = getLocalText().title;
   const customers = header.customers_assumed
     ? formatMessage("{n} customers (assumed)", { n: formatNumber(header.customers) })
@@ -278,8 +278,13 @@ async function copyScenario() {
   }
 }
 
+function setLanguage(language) {
+  state.language = language;
+  setWording(language, pageData.is_phone ? CALL_WORDING : {});
+}
+
 function switchLanguage() {
-  state.language = state.language === "zh" ? "en" : "zh";
+  setLanguage(state.language === "zh" ? "en" : "zh");
   history.replaceState(null, "", `#${state.language}`);
   render();
 }

@@ -21,11 +21,6 @@ const SLIDER_NAMES = {
 };
 const MAX_NAMED_CHANGES = 2;
 
-function translate(text) {
-  const message = (pageData.is_phone && CALL_WORDING[text]) || text;
-  return pageData.words[state.language][message] ?? message;
-}
-
 const getLocalText = () => pageData.texts[state.language];
 const capitalise = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -41,8 +36,6 @@ function getSliderName({ kind, group, touchpoint }) {
 
 // -- numbers -------------------------------------------------------------------------------------------------
 
-const formatNumber = (number, decimals = 0) =>
-  number.toLocaleString("en", { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
 const formatAverage = (number) => formatNumber(number, number >= 0.05 && number < 9.95 ? 1 : 0);
 const formatPercent = (share) => (share === null ? "–" : `${formatNumber(100 * share)}%`);
 const formatMinutes = (minutes) => formatMessage("{n} min", { n: formatAverage(minutes).replace(/\.0$/, "") });

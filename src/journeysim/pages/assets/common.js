@@ -1,4 +1,4 @@
-// Helpers for the trainer's page and the what-if page. Each page defines its own `translate` and `formatNumber`.
+// Helpers for all pages. The scripts in this folder use nothing that a page defines.
 
 const $ = (selector) => document.querySelector(selector);
 const pageData = JSON.parse($("#document").textContent);
@@ -14,6 +14,27 @@ function createElement(name, className = "", text = "") {
 
 function setText(node, text) {
   if (node.textContent !== String(text)) node.textContent = text;
+}
+
+const pageWording = { language: "en", alternatives: {} };
+
+// Choose the page's language, and any English sentences that replace the usual ones before they are translated.
+function setWording(language, alternatives = {}) {
+  Object.assign(pageWording, { language, alternatives });
+  document.documentElement.lang = language === "zh" ? "zh-CN" : language;
+}
+
+function translate(text) {
+  const message = pageWording.alternatives[text] ?? text;
+  return pageData.words[pageWording.language]?.[message] ?? message;
+}
+
+const numberFormats = []; // by number of decimals; English and Chinese write numbers alike
+
+function formatNumber(number, decimals = 0) {
+  const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
+  numberFormats[decimals] ??= new Intl.NumberFormat("en", digits);
+  return numberFormats[decimals].format(number);
 }
 
 // A Chinese character and a name in Latin letters that meet at a null character; see `LabelledTemplate`.

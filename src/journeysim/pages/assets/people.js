@@ -139,7 +139,7 @@ const getCallerSprite = (colour, radius, edge, isHungUp) =>
   });
 
 // Return the sprite of a visitor or a caller, depending on the map. `isOut` marks a customer who has left.
-const getCustomerSprite = (colour, radius, edge = colours.card, isOut = false) =>
+const getCustomerSprite = (map, colour, radius, edge = colours.card, isOut = false) =>
   map?.is_phone ? getCallerSprite(colour, 0.9 * radius, edge, isOut) : getPersonSprite(colour, radius, edge);
 
 // Draw a face. `mood` ranges from -1 (frown) to 1 (smile).

@@ -121,7 +121,7 @@ class Cause {
       const box = { left: column.left, top: y + rowHeight, w: column.w, h: h - rowHeight };
       const crowd = layOutCrowd(box, Math.max(...counts) / CUSTOMERS_PER_CROWD_FIGURE, 0.5 * box.h);
       for (let place = 0; place < counts[side] / CUSTOMERS_PER_CROWD_FIGURE; place++)
-        drawSprite(ctx, getCustomerSprite(colours.waiting, 0.46 * crowd.size), ...crowd.getPosition(place));
+        drawSprite(ctx, getCustomerSprite(map, colours.waiting, 0.46 * crowd.size), ...crowd.getPosition(place));
     });
   }
 

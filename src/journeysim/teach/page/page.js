@@ -52,12 +52,7 @@ const GENERAL_WORDING = {
   "Pension day": "Most came after 13:00",
   "Pension day: most come after 13:00. Who eats when?": "Another day: most come after 13:00. Who eats when?",
 };
-const translate = (text) => {
-  const message = (map?.is_phone && PHONE_WORDING[text]) || (!map?.is_bank && GENERAL_WORDING[text]) || text;
-  return pageData.words[lesson.language]?.[message] ?? message;
-};
 const formatName = (name) => name.replaceAll("_", " ");
-const formatNumber = (number) => Math.round(number).toLocaleString(lesson.language);
 const getLessonPile = () => Math.max(0, PILES.indexOf(lesson.show?.pile));
 // Return how a case lesson or a journey lesson changes the current screen of a day lesson, if it does.
 const getOwnScreen = () => ({ case: CASE_SCREENS, journey: JOURNEY_SCREENS })[lesson.page]?.[state.step];
@@ -109,6 +104,7 @@ async function openLesson(key, step = "ask", language = state.language, isNew = 
   const loaded = await (target.game ? loadLunchDays(target) : loadLessonDays(target));
   if (requestedLesson !== target) return;
   [lesson, map, days] = [target, target.map, loaded];
+  setWording(lesson.language, { ...(!map?.is_bank && GENERAL_WORDING), ...(map?.is_phone && PHONE_WORDING) });
   Object.assign(state, { lesson: lesson.key, language: lesson.language });
   if (isNew) Object.assign(state, { lunch: null });
   if (lesson.game) state.lunch ??= makeRound();
@@ -116,7 +112,6 @@ async function openLesson(key, step = "ask", language = state.language, isNew = 
     getSpeed = makeSpeedFunction(lesson, days);
     cause = buildCause(lesson, days);
   }
-  document.documentElement.lang = lesson.language === "zh" ? "zh-CN" : lesson.language;
   document.title = lesson.lesson;
   renderControls();
   enterStep(listSteps(lesson).includes(step) ? step : listSteps(lesson)[0], isNew);

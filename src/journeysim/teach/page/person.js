@@ -19,7 +19,7 @@ function buildStoryboard(visit) {
 function drawWait(ctx, { x, y, w, h }, minutes) {
   const font = getMinFontSize();
   const r = Math.min(0.22 * w, 0.36 * (h - font));
-  drawSprite(ctx, getCustomerSprite(colours.followed, r, colours.ink), x + w / 2, y + (h - font) / 2);
+  drawSprite(ctx, getCustomerSprite(map, colours.followed, r, colours.ink), x + w / 2, y + (h - font) / 2);
   const text = formatMessage("{n} min", { n: minutes });
   drawText(ctx, text, x + w / 2, y + (h + 0.7 * font) / 2 + 1.2 * r, font, { align: "center", weight: 800 });
 }

@@ -142,7 +142,7 @@ class Scene {
       spots.set(key, spot);
       const isFollowed = visit === followedVisit;
       const edge = isFollowed ? (isOut ? colour : colours.ink) : isOut && !map.is_phone ? colours.street : colours.card;
-      const sprite = getCustomerSprite(isFollowed ? colours.followed : colour, to[2], edge, isOut);
+      const sprite = getCustomerSprite(map, isFollowed ? colours.followed : colour, to[2], edge, isOut);
       drawSprite(this.panel.ctx, sprite, spot[0], spot[1], (sprite.w * spot[2]) / to[2]);
     }
   }
