@@ -42,9 +42,25 @@ def test_numbers_lie_strictly_between_0_and_1() -> None:
     u = RandomStreams(0, 0).uniforms("any", make_draw_ids(1_000_000))
     assert u.min() > 0
     assert u.max() < 1
-    # These are the extreme values that 52 bits can produce.
-    assert (0 + 0.5) * 2.0**-52 > 0
-    assert ((2**52 - 1) + 0.5) * 2.0**-52 < 1
+
+
+def find_counter(words: list[int]) -> list[int]:
+    """Undo the rounds of Philox with the key (0, 0), to find the counter that gives four words."""
+    modulus, first, second = 2**32, 0xD2511F53, 0xCD9E8D57
+    for number in reversed(range(10)):
+        one = words[3] * pow(first, -1, modulus) % modulus
+        three = words[1] * pow(second, -1, modulus) % modulus
+        two = words[0] ^ (three * second >> 32) ^ (number * 0x9E3779B9 % modulus)
+        four = words[2] ^ (one * first >> 32) ^ (number * 0xBB67AE85 % modulus)
+        words = [one, two, three, four]
+    return words
+
+
+@pytest.mark.parametrize(("word", "expected"), [(0, 2.0**-53), (2**32 - 1, 1 - 2.0**-53)])
+def test_the_most_extreme_bits_give_neither_0_nor_1(word: int, expected: float) -> None:
+    *draw_id, replication = find_counter([word] * 4)
+    low, high, day = (np.array([each], dtype=np.uint32) for each in draw_id)
+    assert compiled.draw_uniforms(low, high, day, replication, (0, 0)).tolist() == [expected]
 
 
 @pytest.mark.parametrize("stream", ["service\0counter\0000", "arrivals/time", "排队"])
