@@ -115,6 +115,7 @@ class Calendar:
                 key for key in keys if all(map(self.is_known, parse_day_terms(key, self.names)))
             )
         self._bank_hours = {key: line for key, line in hours.lines.items() if not self._needs_bank_days(key)}
+        self._terms: dict[str, list[str]] = {}
         self._match_cache: dict[tuple[str, date], bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
@@ -124,7 +125,9 @@ class Calendar:
         """
         matches = self._match_cache.get((key, day))
         if matches is None:
-            matches = any(self._term_matches(term, day) for term in parse_day_terms(key, self.names))
+            if key not in self._terms:
+                self._terms[key] = parse_day_terms(key, self.names)
+            matches = any(self._term_matches(term, day) for term in self._terms[key])
             self._match_cache[key, day] = matches
         return matches
 
