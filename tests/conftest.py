@@ -49,17 +49,25 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.slow)
 
 
+def pytest_collection_finish() -> None:
+    """Spare the garbage collector the imported modules and collected tests, which live until the end."""
+    gc.freeze()
+
+
 @pytest.fixture(scope="session")
 def root() -> Path:
     """Return the project root, which contains the built-in maps and scenarios."""
     return ROOT
 
 
-@pytest.fixture(scope="module")
-def without_long_horizon() -> Iterator[None]:
+def _skip_long_horizon() -> Iterator[None]:
     """Skip the 36 months that events and programmes simulate for their NPV alone, in tests that ignore it."""
     with mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False):
         yield
+
+
+without_long_horizon = pytest.fixture(_skip_long_horizon, scope="module", name="without_long_horizon")
+once_without_long_horizon = pytest.fixture(_skip_long_horizon, name="once_without_long_horizon")
 
 
 @pytest.fixture

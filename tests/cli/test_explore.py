@@ -102,6 +102,7 @@ def test_demo_links_to_its_own_map_or_else_to_the_city_branch(folder, file, name
 @pytest.mark.slow
 def test_file_is_written_with_a_progress_bar(folder, monkeypatch):
     monkeypatch.setenv("TERM", "xterm")
+    monkeypatch.setattr("journeysim.explore.offline._MAX_STOPS", 2)
     arguments = "workshop.yaml --replications 2 --jobs 1 --file page.html"
     done = journeysim("explore", *arguments.split(), folder=folder, at_terminal=True)
     assert done.returncode == 0, done.stderr

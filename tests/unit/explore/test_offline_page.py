@@ -52,10 +52,12 @@ def test_a_large_map_keeps_its_longest_delay():
 
 @pytest.fixture(scope="module")
 def explorer(tmp_path_factory):
-    """Yield an explorer that offers only two sliders, so that its offline page has 20 settings."""
+    """Yield an explorer that offers only two sliders, so that its offline page has 8 settings."""
     with create_explorer(tmp_path_factory.mktemp("offline")) as created:
         header = created.describe()
-        created.describe = lambda: {**header, "sliders": [header["sliders"][0], header["sliders"][-1]]}
+        first, *_, last = header["sliders"]
+        sliders = [first, last | {"values": last["values"][:2]}]
+        created.describe = lambda: {**header, "sliders": sliders}
         yield created
 
 
@@ -63,7 +65,7 @@ def explorer(tmp_path_factory):
 def test_stored_results_are_the_final_results(explorer):
     reported = []
     stored = unpack(build_offline_page(explorer, "en", lambda *counts: reported.append(counts)))
-    assert reported == [(done, 20) for done in range(20)]
+    assert reported == [(done, 8) for done in range(8)]
     for snapshot, town in zip(stored["snapshots"], stored["towns"], strict=True):
         snapshot["what_if"]["market"]["town"] = town
         expected = json.loads(json.dumps(explorer.evaluate(snapshot["values"]).to_dict()))

@@ -19,6 +19,8 @@ from journeysim.report import draw_journey, report_html, story_spread
 from journeysim.report.drawing import build_slide, sample
 from journeysim.report.drawing.content import build_drawing_content
 
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
+
 SCENARIO = """\
 scenario: Repairs
 journey:

@@ -134,7 +134,11 @@ def test_a_report_names_the_processes_and_says_what_it_cannot_simulate_again(res
 
 @pytest.mark.slow
 def test_processes_run_in_each_branch_and_variant_of_a_saved_market(tmp_path):
-    market = {"months": 1, "branches": {"North": {"customers": 400}, "South": {"customers": 400}}}
+    market = {
+        "months": 1,
+        "warm_up_months": 1,
+        "branches": {"North": {"customers": 400}, "South": {"customers": 400}},
+    }
     scenario = journeysim.what_if(make_journey(one_queue(arrivals__per_hour=8)), {"Today": {}}, market=market)
     variants = {"Usual": {}, "Silent": {"market.word_of_mouth.model": "none"}}
     saved = journeysim.compare(scenario, variants, replications=1, jobs=1, processes=[monitor], out=tmp_path)

@@ -15,11 +15,11 @@ PROGRAMMES = {
 }
 
 
-def allocate_budget(options, budget):
+def allocate_budget(options, budget, months=36):
     branch = BRANCH | {"staff": {"tellers": {"count": 1, "serves": ["line"], "cost_per_hour": 200}}}
     market = {
         "customers": 300,
-        "months": 36,
+        "months": months,
         "warm_up_months": 2,
         "churn_per_year": {"young": 0.3, "old": 0.3},
     }
@@ -56,8 +56,9 @@ def test_programmes_are_combined_where_the_budget_allows():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("once_without_long_horizon")
 def test_too_small_a_budget_names_the_cheapest_programme():
-    result = allocate_budget(PROGRAMMES, 500)
+    result = allocate_budget(PROGRAMMES, 500, months=12)
     change, cost = result.cheapest
     assert (list_change_names(result), change.name) == ([], "Save call")
     assert 500 < cost < 3000
@@ -65,4 +66,4 @@ def test_too_small_a_budget_names_the_cheapest_programme():
 
 @pytest.mark.slow
 def test_no_programme_is_invented():
-    assert "programmes" not in str(budget_document(allocate_budget({}, 7000)))
+    assert "programmes" not in str(budget_document(allocate_budget({}, 7000, months=3)))

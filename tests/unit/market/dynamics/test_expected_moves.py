@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import cache
+
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose
@@ -11,7 +13,7 @@ from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
 from journeysim.market.customers.flows import RETAINED_COHORT, CustomerFlows, merge_our_cohorts
 from journeysim.market.parameters.word_of_mouth_schema import Programme
-from journeysim.market.projection.replication import project_options
+from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.retention.churn import FIRST_VOLUNTARY, ChurnCalibration
 from journeysim.market.retention.programmes import ProgrammeEffects, mark_referred
 from journeysim.market.word_of_mouth import MarketRules
@@ -116,14 +118,24 @@ CASES = {
 }
 
 
-def simulate(name, seed):
+@cache
+def build_options(name):
     option, market, rules = CASES[name]
     scenario = make_scenario({"Today": {}, "Option": option}, market | {"months": 5}, set=CHURN)
-    options = [
+    return [
         MarketOption(each.name, each.market, each.behaviour, rules=rules, new_customers=each.new_customers)
         for each in scenario.options
     ]
-    return project_options(options, 0, seed=seed, replication=0, target_wait_min=10.0)
+
+
+@cache
+def warm_up(name, seed):
+    return warm_up_market(build_options(name)[0], RandomStreams(seed, 0), 10.0)
+
+
+def simulate(name, seed):
+    _, market, rules = CASES[name]
+    return warm_up(name if market or rules else "staff", seed).project(build_options(name))
 
 
 def reported_and_sampled(result):

@@ -12,7 +12,7 @@ from journeysim.market import OURS, MarketOption
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.dynamics.risk_selection import RISK_FADING, add_losses, compute_due_losses
 from journeysim.market.projection import month, records
-from journeysim.market.projection.replication import project_options
+from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 
 
@@ -59,20 +59,16 @@ def test_corrected_losses_add_up_and_stay_possible(balance, customers, due):
     assert_allclose(corrected.after.sum(), flows.before.sum())
 
 
-def simulate_effects(metric, months, seeds, behaviour=()):
-    """Return a metric for the baseline and for fewer tellers, shape (seeds, 2)."""
+def prepare_simulation(metric, months, seeds, behaviour=()):
+    """Warm up, and return a function that gives a metric today and with fewer tellers, shape (seeds, 2)."""
     scenario = make_scenario(
         {"Today": {}, "Option": {"set": {"staff.tellers.count": 1}}},
         {"months": months},
         set={"behaviour.churn.annual_rate": 0.6, **dict(behaviour)},
     )
     options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
-    return np.array(
-        [
-            [metric(each.months) for each in project_options(options, 0, **settings)]
-            for settings in ({"seed": seed, "replication": 0, "target_wait_min": 10.0} for seed in seeds)
-        ]
-    )
+    markets = [warm_up_market(options[0], RandomStreams(seed, 0), 10.0) for seed in seeds]
+    return lambda: np.array([[metric(each.months) for each in warm.project(options)] for warm in markets])
 
 
 def assert_same_mean(corrected, uncorrected):
@@ -87,9 +83,10 @@ def test_risk_correction_keeps_the_mean_and_reduces_the_noise(monkeypatch):
         return months[-1]["retained"] / months[0]["customer_months"]
 
     unequal = {"behaviour.churn.heterogeneity": 1.0}  # the correction matters where risks differ
-    corrected = simulate_effects(measure_retention, 12, range(16), unequal)
+    simulate = prepare_simulation(measure_retention, 12, range(16), unequal)
+    corrected = simulate()
     monkeypatch.setattr(month, "add_losses", lambda flows, _: flows)
-    uncorrected = simulate_effects(measure_retention, 12, range(16), unequal)
+    uncorrected = simulate()
     assert_same_mean(corrected, uncorrected)
     assert np.diff(corrected).std() < np.diff(uncorrected).std()
 
@@ -103,8 +100,8 @@ def test_visit_correction_keeps_the_mean_and_reduces_the_noise(monkeypatch):
         )
         return cases / customers
 
-    corrected = simulate_effects(measure_cases, 3, range(20))
+    corrected = prepare_simulation(measure_cases, 3, range(20))()
     monkeypatch.setattr(records, "_MIN_EXPECTED_VISITS", np.inf)
-    uncorrected = simulate_effects(measure_cases, 3, range(20))
+    uncorrected = prepare_simulation(measure_cases, 3, range(20))()
     assert_same_mean(corrected, uncorrected)
     assert corrected[:, 0].std() < uncorrected[:, 0].std()

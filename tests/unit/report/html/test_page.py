@@ -205,9 +205,9 @@ def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path:
 
 
 def test_report_is_deterministic(reports: Reports, tmp_path: Path) -> None:
-    result, page = reports("options")
+    result, _ = reports("options")  # a slow test may have built the page, with the system's fonts
     path = write_report(result, tmp_path / "report.html")
-    assert path.read_text(encoding="utf-8") == page
+    assert path.read_text(encoding="utf-8") == report_html(result)
     assert [file.name for file in tmp_path.iterdir()] == ["report.html"]
 
 
