@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib.metadata
+import re
 import sys
 from pathlib import Path
 from typing import Any
@@ -66,6 +67,18 @@ def say_language(_app: Sphinx, page: str, _template: str, context: dict[str, Any
         context["language"] = "zh-CN"
 
 
+def build_contents(_app: Sphinx, page: str, source: list[str]) -> None:
+    """Turn the front page's lists of links, which also work as plain Markdown, into the site's contents."""
+
+    def format_toctree(section: re.Match[str]) -> str:
+        pages = re.findall(r"\]\((.+)\.md\)", section[2])
+        return "\n".join(["```{toctree}", f":caption: {section[1]}", ":maxdepth: 1", "", *pages, "```\n"])
+
+    if page == "index":
+        source[0] = re.sub(r"^## (.+)\n\n((?:- .+\n)+)", format_toctree, source[0], flags=re.MULTILINE)
+
+
 def setup(app: Sphinx) -> None:
     """Called by Sphinx."""
+    app.connect("source-read", build_contents)
     app.connect("html-page-context", say_language)

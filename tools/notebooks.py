@@ -13,6 +13,7 @@ import base64
 import io
 import json
 import os
+import shutil
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
@@ -31,6 +32,8 @@ CELL_TIMEOUT_S = 600
 """Time limit for executing one cell, in seconds."""
 
 MAX_PARALLEL = 2
+ONE_CORE = "import journeysim.running.processors as _cpu; _cpu.read_cpu_quotas = lambda root: [1]"
+"""Start-up code that keeps a kernel's runs in one process. Workers start slowly and change no result."""
 
 
 def list_notebooks() -> list[Path]:
@@ -39,7 +42,7 @@ def list_notebooks() -> list[Path]:
 
 
 def execute_notebook(path: Path, checks: str = "") -> Any:
-    """Execute a notebook in a clean kernel and an empty folder, and return it with its outputs.
+    """Execute a notebook in a clean kernel and a new folder, and return it with its outputs.
 
     The code in ``checks`` runs after the last cell, and is not part of the result.
 
@@ -51,7 +54,10 @@ def execute_notebook(path: Path, checks: str = "") -> Any:
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     notebook.cells.append(nbformat.v4.new_code_cell(checks))  # type: ignore[no-untyped-call]
     client = NotebookClient(notebook, timeout=CELL_TIMEOUT_S, kernel_name="python3", record_timing=False)
+    client.extra_arguments = [f"--IPKernelApp.code_to_run={ONE_CORE}"]
     with tempfile.TemporaryDirectory() as folder:
+        for script in FOLDER.glob("*.py"):
+            shutil.copy(script, folder)
         client.execute(cwd=folder, env=os.environ | {"JOURNEYSIM_NO_REUSE": "1"})  # as in the tests
     notebook.cells.pop()
     # Warnings name the bundled files by their full paths, which differ between machines.

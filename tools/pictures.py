@@ -70,6 +70,13 @@ def draw_figures() -> None:
         save_figure(figure, ROOT / "docs" / name)
 
 
+def draw_guides() -> None:
+    """Draw the figures that the guides' Python examples produce."""
+    for guide in (ROOT / "docs" / "how-to" / name for name in ("analyst.md", "retention.md")):
+        name, figure = next(render_gallery(guide.read_text(encoding="utf-8")))
+        save_figure(figure, guide.parent / name)
+
+
 def render_gallery(page: str) -> Iterator[tuple[str, Figure]]:
     """Run the gallery page's Python blocks in order; yield each image's file name and its figure."""
     namespace: dict[str, object] = {}
@@ -220,13 +227,15 @@ def draw_persona_maps() -> None:
 
 
 def draw_chains() -> None:
-    """Draw the chain for the example of the English and the Chinese README."""
+    """Draw the chain and the journey for the example of the English and the Chinese README."""
     for suffix in LANGUAGE_SUFFIXES.values():
         text = (ROOT / f"README{suffix}.md").read_text(encoding="utf-8")
         example = ROOT / "build" / f"example{suffix}.yaml"
         example.write_text(re.findall(r"```yaml.*?\n(.*?)```", text, re.DOTALL)[0], encoding="utf-8")
-        figure = run(load_scenario(example), steps=False).plot("chain")
-        save_persona_map(figure, PICTURES / f"chain{suffix}.png")
+        result = run(load_scenario(example), steps=False)
+        save_persona_map(result.plot("chain"), PICTURES / f"chain{suffix}.png")
+        journey = draw_persona(result, compare=result.recommendation["option"])
+        save_persona_map(journey, PICTURES / f"example-journey{suffix}.png")
 
 
 def save_persona_map(figure: Figure, path: Path) -> None:
@@ -292,6 +301,7 @@ def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
 GROUPS = {
     "lessons": draw_lessons,
     "figures": draw_figures,
+    "guides": draw_guides,
     "reports": draw_reports,
     "animation": draw_animations,
     "windows": draw_windows,

@@ -36,36 +36,11 @@ PYTHON_SMALLER = {
         ('"market.customers=4000", "market.months=6"', '"market.customers=600"'),
         ("replications=10", "replications=2"),
     ),
+    "docs/how-to/custom-rules.md": (('"customers": 12000', '"customers": 1200'),),
     python_guide.PAGE: python_guide.REPLACEMENTS,
 }
 """Replacements that make a page's Python examples faster to run."""
 
-SLOW = {
-    "docs/how-to/what-you-can-ask.md",
-    "docs/zh/what-you-can-ask.md",
-    "README.md",
-    "README.zh.md",
-    "docs/zh/first-question.md",
-    "docs/zh/own-branch.md",
-    "docs/zh/own-records.md",
-    "docs/zh/roster.md",
-    "docs/zh/training.md",
-    "docs/explanation/validation.md",
-    "docs/figures.md",
-    "docs/how-to/analyst.md",
-    "docs/how-to/journeys-of-several-visits.md",
-    "docs/how-to/report.md",
-    "docs/how-to/roster.md",
-    "docs/how-to/search.md",
-    "docs/how-to/custom-rules.md",
-    "docs/how-to/your-own-branch.md",
-    "docs/how-to/your-own-records.md",
-    "docs/how-to/trainer.md",
-    "docs/reference/outputs.md",
-    "docs/reference/scenario.md",
-    "docs/tutorial/first-what-if.md",
-}
-"""Pages whose examples take more than a few seconds."""
 BEFORE_A_RELEASE = {"docs/reference/cli.md", "docs/zh/roster.md"}
 """Pages whose examples take about a minute."""
 
@@ -79,10 +54,7 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
 @pytest.mark.parametrize(
     "page",
     [
-        pytest.param(
-            name,
-            marks=[pytest.mark.slow] * (name in SLOW) + [pytest.mark.claims] * (name in BEFORE_A_RELEASE),
-        )
+        pytest.param(name, marks=[pytest.mark.claims] * (name in BEFORE_A_RELEASE))
         for name, found in PAGES.items()
         if any(displayed(block) is None for block in found)
     ],
@@ -97,7 +69,7 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
             if block.is_output:
                 check_output(block, printed)
             elif block.language == "sh":
-                printed = run_commands(block, sandbox)
+                printed = run_commands(block, sandbox, is_quoted=bool(following and following.is_output))
             elif block.language == "bat":
                 assert commands(block) == translate_for_windows(following), block.place
             elif block.language == "python":
@@ -110,9 +82,8 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
                 pytest.fail(f"{block.place}: declare this block in tests/support/docs/blocks.py")
 
 
-def run_commands(block: Block, sandbox: Sandbox) -> str:
+def run_commands(block: Block, sandbox: Sandbox, *, is_quoted: bool) -> str:
     printed = ""
-    is_quoted = any(each.is_output and not displayed(each) for each in PAGES[block.page])
     for line in commands(block):
         words = shlex.split(line, comments=True)
         if words[0] == "make":
@@ -252,4 +223,4 @@ def test_speed_up_replacements_still_match() -> None:
     for pattern, rules in SMALLER_FILES.items():
         text = "\n".join(path.read_text(encoding="utf-8") for path in ROOT.glob(pattern))
         assert [old for old, _ in rules if not re.search(old, text, re.MULTILINE)] == [], pattern
-    assert PAGES.keys() >= SLOW | BEFORE_A_RELEASE
+    assert PAGES.keys() >= BEFORE_A_RELEASE

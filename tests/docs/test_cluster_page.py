@@ -13,12 +13,14 @@ import pytest
 import yaml
 from tests.conftest import ROOT
 from tests.support.docs.blocks import blocks, commands
+from tests.support.docs.quoted_outputs import check_output
 from tests.support.local_cluster import LocalDaskCluster, wait_until
 from tests.support.market.maps import MAP
 
 BLOCKS = blocks(ROOT / "docs/how-to/cluster.md")
 COMMANDS = [line for block in BLOCKS if block.language == "sh" for line in commands(block)]
 (TLS,) = [block.text for block in BLOCKS if block.language == "yaml"]
+(OUTPUT,) = [block for block in BLOCKS if block.is_output]
 ADDRESS = "tcp://10.0.0.5:8786"
 SCENARIO = """\
 scenario: Small market
@@ -49,6 +51,7 @@ def test_page_has_the_expected_commands() -> None:
 @pytest.fixture(autouse=True)
 def commands_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
     """Put the test environment's commands on the PATH, even if the environment is not activated."""
+    monkeypatch.setenv("COLUMNS", "100")  # the width of the quoted output
     monkeypatch.setenv("PATH", os.pathsep.join([str(Path(sys.executable).parent), os.environ["PATH"]]))
 
 
@@ -76,6 +79,8 @@ def test_commands_run_on_a_local_cluster(scenario: Path, tmp_path: Path) -> None
             )
             assert done.returncode == 0, done.stderr
             assert re.search(r"journeysim report |saved in ", done.stdout)
+            if command == only("journeysim run"):
+                check_output(OUTPUT, done.stdout)
 
 
 @pytest.mark.slow

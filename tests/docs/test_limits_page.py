@@ -34,7 +34,7 @@ CONSTANTS = {
     "Values of an empirical distribution": "journey.data_files.MAX_VALUES",
     "Columns read from a log": "tables.limits.MAX_COLUMNS_READ",
     "Cells read from a log": "tables.limits.MAX_CELLS_READ",
-    "Columns read from a log of any length": "tables.limits.MIN_COLUMNS_READ",
+    "Columns that even the longest log keeps": "tables.limits.MIN_COLUMNS_READ",
     "Unrecognised columns compared to find times": "tables.limits.MAX_COLUMNS_COMPARED",
     "YAML file, MB": ("journey.yaml.reader.MAX_BYTES", MB),
     "Values": "journey.yaml.reader.MAX_NODES",

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+import shlex
 
 import pytest
 from PIL import Image
 from tests.conftest import ROOT
+from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks, commands
 
 
@@ -19,14 +21,37 @@ def test_referenced_files_exist(name: str) -> None:
     assert [name for name in sorted(files) if not (ROOT / name).exists()] == []
 
 
-@pytest.mark.parametrize("name", ["README.md", "README.zh.md", "docs/index.md"])
-def test_a_front_page_shows_a_journey_and_a_small_animation(name):
+@pytest.mark.parametrize("name", ["README.md", "README.zh.md"])
+def test_readme_opens_with_the_parts_and_commands_and_pictures_its_example(name):
+    text = (ROOT / name).read_text(encoding="utf-8")
+    first_screen = "\n".join(text.splitlines()[:20])
+    assert [word for word in ("YAML", "SimPy", "make run", "make test") if word not in first_screen] == []
+    assert "![" not in first_screen
+    assert re.findall(r"!\[.+?\]\(docs/pictures/([\w-]+)", text) == ["chain", "example-journey"]
+
+
+@pytest.mark.parametrize("name", ["docs/how-to/animate.md", "docs/zh/overview.md"])
+def test_animation_is_small_and_moves(name):
     page = ROOT / name
-    still, moving = re.findall(r"!\[.+?\]\((.+?)\)", page.read_text(encoding="utf-8"))[:2]
-    assert "persona" in still
+    (moving,) = re.findall(r"\]\((\S+\.gif)\)", page.read_text(encoding="utf-8"))
     assert (page.parent / moving).stat().st_size < 1_500_000
     with Image.open(page.parent / moving) as animation:
         assert animation.n_frames > 50
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["README.md", "README.zh.md"])
+def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path):
+    (example,) = [block for block in blocks(ROOT / name) if block.written_to]
+    shorter = example.text.replace("4000, months: 12", "1000, months: 1, warm_up_months: 1")
+    (tmp_path / example.written_to).write_text(f"{shorter}replications: 2\n", encoding="utf-8")
+    lines = re.findall(r"\| `journeysim (.+)` \|", (ROOT / name).read_text(encoding="utf-8"))
+    assert len(lines) == 5
+    quick = {"run": ("--replications", "2", "--jobs", "1"), "teach": ("-o", "lesson.html")}
+    for words in map(shlex.split, lines):
+        done = journeysim(*words, *quick[words[0]], folder=tmp_path)
+        assert done.returncode == 0, done.stderr
+    assert {".png", ".html"} <= {path.suffix for path in tmp_path.iterdir()}
 
 
 @pytest.mark.parametrize(

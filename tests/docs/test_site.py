@@ -5,17 +5,44 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+from html.parser import HTMLParser
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-import html5lib
 import pytest
 from tests.conftest import ROOT
 
 pytestmark = pytest.mark.slow
 
-MATHML = "{http://www.w3.org/1998/Math/MathML}"
 COMMAND = re.search(r"\$\(BIN\)/sphinx-build (.*)", (ROOT / "Makefile").read_text(encoding="utf-8"))
+
+
+class PageParser(HTMLParser):
+    """Builds the element tree of a generated page, several times as fast as a validating parser."""
+
+    EMPTY = frozenset({"br", "col", "hr", "img", "input", "link", "meta", "source", "wbr"})
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.tree = ET.TreeBuilder()
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        self.tree.start(tag, {name: value or "" for name, value in attrs})
+        if tag in self.EMPTY:
+            self.tree.end(tag)
+
+    def handle_endtag(self, tag: str) -> None:
+        if tag not in self.EMPTY:
+            assert self.tree.end(tag).tag == tag, f"unbalanced </{tag}> at {self.getpos()}"
+
+    def handle_data(self, data: str) -> None:
+        self.tree.data(data)
+
+
+def parse_page(path: Path) -> ET.Element:
+    parser = PageParser()
+    parser.feed(path.read_text(encoding="utf-8"))
+    return parser.tree.close()
 
 
 def build(source: Path, folder: Path) -> subprocess.CompletedProcess[str]:
@@ -44,12 +71,7 @@ def test_site_builds_and_is_self_contained(tmp_path: Path) -> None:
     done = build(ROOT / "docs", tmp_path)
     assert done.returncode == 0, done.stderr
     site = tmp_path / "site"
-    trees = {
-        path.relative_to(site).as_posix(): html5lib.parse(
-            path.read_text(encoding="utf-8"), namespaceHTMLElements=False
-        )
-        for path in sorted(site.rglob("*.html"))
-    }
+    trees = {path.relative_to(site).as_posix(): parse_page(path) for path in sorted(site.rglob("*.html"))}
     every_page_of_docs_is_made(trees)
     nothing_is_fetched_from_a_network(site, trees)
     links_and_files_within_the_site_are_there(site, trees)
@@ -101,7 +123,7 @@ def pages_fit_a_phone_and_say_their_language(trees: dict[str, ET.Element]) -> No
 
 
 def formulas_are_mathml(trees: dict[str, ET.Element]) -> None:
-    found = [element for tree in trees.values() for element in tree.iter() if element.tag == f"{MATHML}math"]
+    found = [element for tree in trees.values() for element in tree.iter() if element.tag == "math"]
     assert len(found) > 20
     assert all(len(list(element.iter())) > 1 for element in found)
     left = [name for name, tree in trees.items() if re.search(r"\\frac|\\sum|\$\$", "".join(tree.itertext()))]

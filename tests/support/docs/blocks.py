@@ -13,7 +13,7 @@ The fence of a block determines its test:
 - ``text output``: compared with the whole stdout of the previous block; with ``text output part``, its
   lines must appear in that output in order; ``results=N`` is explained in `quoted_outputs`;
 - ``sh fails``: every command must exit with code 2, and the error messages count as its output;
-- a directive (``{toctree}``, ``{eval-rst}``) is left to Sphinx.
+- a directive (``{glossary}``, ``{eval-rst}``) is left to Sphinx.
 
 Any other block must be listed in `DISPLAYED` with a reason.
 """
@@ -36,17 +36,17 @@ DISPLAYED = {
         "docs/reference/cli.md",
         "xes ",
     ): "tests/docs/test_journey_map.py: the page is generated from the program",
-    ("docs/how-to/cluster.md", ""): "tests/docs/test_cluster_page.py runs all of it on a cluster",
+    ("docs/how-to/cluster.md", "pip install"): "tests/docs/test_cluster_page.py starts such a cluster",
+    ("docs/how-to/cluster.md", "until "): "tests/docs/test_cluster_page.py runs the loop",
+    ("docs/how-to/cluster.md", "distributed:"): "tests/docs/test_cluster_page.py uses these settings",
     (
         "docs/reference/records.md",
         "tickets:",
     ): "tests/unit/tables/logs/test_systems.py reads a log with such names",
     ("docs/how-to/every-month.md", ""): "tests/docs/test_month_page.py runs the monthly routine",
     ("docs/zh/every-month.md", ""): "likewise",
-    (
-        "docs/how-to/search.md",
-        "The service level",
-    ): "tests/docs/test_search_pages.py compares it with the program's answer",
+    ("docs/explanation/branch-day.md", "def customer("): "tests/docs/test_manual.py finds it in the source",
+    ("docs/explanation/reading-results.md", "(1) "): "tests/docs/test_manual.py finds it in the tutorial",
 }
 """Display-only blocks, keyed by page and opening text, with the test that covers each."""
 
@@ -59,6 +59,7 @@ NOT_RUN = {
     "journeysim teach": "it opens a browser; tests/cli/test_teach.py runs it without one",
     "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
     "journeysim animate clear-the-backlog": "it opens a browser; test_animation.py runs it without one",
+    "journeysim animate decide-in-a-week": "likewise",
     "journeysim fit-churn customers.csv --tickets": (
         "it needs years of records; tests/unit/calibration/churn/test_chain.py generates them"
     ),

@@ -8,7 +8,7 @@ counter = run.steps.filter(touchpoint="counter").group_by(hour=pl.col("joined_mi
 hourly = dict(counter.agg((pl.coalesce("started_min", "ended_min") - pl.col("joined_min")).mean()).rows())
 assert max(hourly, key=hourly.get) == 13
 assert hourly[13] > 3 * max(hourly[9], hourly[10])
-assert any("the worst point is “Kiosk”" in text.get_text() for text in picture.axes[0].texts)
+assert any("the worst point is “Counter”" in text.get_text() for text in picture.axes[0].texts)
 assert failed.mean() < 0 < worked.mean()
 assert worse > 2 * better  # random variation alone causes this spread
 """,
@@ -30,6 +30,7 @@ assert told_in_month[2].mean > 2 * told_in_month[3].mean  # bad stories end with
 assert satisfied.high < 0  # satisfaction is still lower at the end
 assert bad.versus_baseline["customers_end"].real
 assert echo.high < 0
+assert 0.007 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.011
 assert change.high < -0.01 * 12_000
 assert 0.25 < echo.difference / change.difference < 0.35
 at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
@@ -134,7 +135,7 @@ from pathlib import Path
 today, managed, drill = (result[name] for name in ("Today", "Manager", "Drill"))
 assert round(today["wait_mean_min"] - managed["wait_mean_min"], 1) == 0.8
 assert round(managed["staff_cost_per_day"] - today["staff_cost_per_day"], -1) == 110
-assert today["staff_cost_per_day"] > drill["staff_cost_per_day"]
+assert abs(drill["staff_cost_per_day"] / today["staff_cost_per_day"] - 1) < 0.001  # paused staff are paid
 assert 0.04 < today["served_fraction"] - drill["served_fraction"] < 0.05
 assert rosters["count"].max() == 5
 assert watched.metrics.equals(journeysim.run("city-branch", days=1, replications=2).metrics)

@@ -7,27 +7,26 @@ from pathlib import Path
 
 from tests.conftest import ROOT
 from tests.support.docs.blocks import blocks
-from tests.support.docs.sandbox import write_records
 from tests.support.market.maps import write_market
 
 PAGE = "docs/how-to/analyst.md"
 REPLACEMENTS = (
     ('"lunch-hour"', '"../small/scenario.yaml"'),
-    ("range(10, 40)", "range(10, 13)"),
+    ("lead=0.5", "lead=0.5, first=4, at_most=4"),
+    ("customers=3000", "customers=1000"),
     ("vary=", "replications=2, vary="),
     ("costs=", "replications=2, fresh=2, costs="),
-    ("30_000", "30_000, replications=2, fresh=2"),
+    ("30_000", "3_000, replications=2, fresh=2"),
 )
 """Replacements that make the examples faster to run."""
 
 
 def write_guide(folder: Path) -> None:
-    """Write ``guide.py`` and its records into a new folder, and a small scenario beside that folder."""
+    """Write ``guide.py`` into a new folder, and a small scenario beside that folder."""
     small = folder.with_name("small")
     small.mkdir(parents=True)
     write_market(small)
     folder.mkdir()
-    write_records(folder)
     script = "\n".join(block.text for block in blocks(ROOT / PAGE) if block.language == "python")
     for old, new in REPLACEMENTS:
         script = script.replace(old, new)

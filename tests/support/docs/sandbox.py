@@ -1,7 +1,7 @@
 """A sandbox that runs the documentation's examples in an empty folder for each page.
 
-Documented commands run exactly as a user would type them. Simulating a year of a market takes minutes, so the
-shipped examples are scaled down in the ways listed here.
+A command whose output is quoted runs as a user would type it. Simulating a year of a market takes minutes, so
+the other commands and the shipped examples are scaled down in the ways listed here.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ import xlsxwriter
 
 from journeysim import examples
 from journeysim.cli.commands import new as new_branch
+from journeysim.running import processors
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 from tests.support.market.maps import write_market
@@ -54,13 +55,13 @@ SEARCHED = {
 SEARCHES = ("optimise", "best", "sensitivity", "roster")
 
 QUICK_OPTIONS = {
-    "run": ("--jobs", "1"),
-    "optimise": ("--jobs", "1", "--replications", "2", "--confirm-replications", "2"),
-    "best": ("--jobs", "1", "--max-replications", "20"),
-    "sensitivity": ("--jobs", "1", "--replications", "2"),
-    "roster": ("--jobs", "1", "--replications", "2", "--confirm-replications", "2"),
+    "run": ("--replications", "2"),
+    "optimise": ("--replications", "2", "--confirm-replications", "2"),
+    "best": ("--max-replications", "20"),
+    "sensitivity": ("--replications", "2"),
+    "roster": ("--replications", "2", "--confirm-replications", "2"),
 }
-"""Options appended to each command; the last occurrence of an option wins."""
+"""Options appended to a command whose output is not quoted; the last occurrence of an option wins."""
 RUN = r"RUN|runs/[\w-]+-[0-9a-f]{8}"
 """Pattern for run folders in the docs. The newest run is used, since scaled-down runs have other ids."""
 IN_THE_PROJECT = {
@@ -78,9 +79,6 @@ COHORTS = (
     ("second", 800, 750, 708, 677, 650, 628),
 )
 """The customers who remain in two cohorts, by quarter."""
-
-FEW_REPLICATIONS = ("--replications", "2")
-"""Options appended to a run of a shipped map, or of a page's own file if the page quotes no output."""
 
 
 def dated_counts() -> str:
@@ -135,6 +133,7 @@ class Sandbox:
         self.folder = folder
         self.shipped = folder / "shipped"
         self.small = folder / "small"
+        self.run_in_full: set[Path] = set()
         for name in ("journeys", "lessons", "scenarios"):
             shutil.copytree(ROOT / name, self.shipped / name)
         for pattern, replacements in SMALLER_FILES.items():
@@ -147,6 +146,9 @@ class Sandbox:
                 path.write_text(text, encoding="utf-8")
         self.small.mkdir()
         write_market(self.small)
+        self.records = folder / "records"
+        self.records.mkdir()
+        write_records(self.records)
 
     @contextlib.contextmanager
     def entered(self, page: str) -> Iterator[None]:
@@ -157,7 +159,7 @@ class Sandbox:
             records, copies = find_real_file(IN_THE_PROJECT[page]), self.folder / "real-data"
             copies.mkdir(exist_ok=True)
             shutil.copyfile(records, copies / records.name)
-        write_records(folder)
+        shutil.copytree(self.records, folder, dirs_exist_ok=True)
         if page == "docs/reference/cli.md":  # the guides to a whole bank create this folder themselves
             (folder / "bank/records/Station").mkdir(parents=True)
             shutil.copy(folder / "tickets.csv", folder / "bank/records/Station")
@@ -165,31 +167,39 @@ class Sandbox:
             mock.patch.dict(os.environ, COLUMNS="100"),
             mock.patch.object(examples, "SHIPPED_DIR", self.shipped),
             mock.patch.object(new_branch, "SHIPPED_DIR", self.shipped),
+            # Results do not depend on the number of workers, which take seconds to start.
+            mock.patch.object(processors, "read_cpu_quotas", return_value=[1]),
             contextlib.chdir(folder),
         ):
             yield
 
-    def journeysim(self, line: str, *, is_quoted: bool = True) -> CompletedProcess[str]:
-        """Run one command line in the working folder, scaled down as described in `smaller`."""
-        command, _, target = line.partition(" > ")
-        words = [self._made(word) for word in shlex.split(command, comments=True)[1:]]
-        done = journeysim(*self.smaller(_expanded(words), is_quoted=is_quoted), columns=100)
+    def journeysim(self, line: str, *, is_quoted: bool = False) -> CompletedProcess[str]:
+        """Run one command line in the working folder, never on a cluster, and scaled down unless quoted."""
+        command, _, target = re.sub(r" --cluster \S+", "", line).partition(" > ")
+        words = _expanded([self._made(word) for word in shlex.split(command, comments=True)[1:]])
+        assert not (is_quoted and any(map(self.is_scaled, words))), f"quotes a scaled-down example: {line}"
+        done = journeysim(*(words if is_quoted else self.smaller(words)), columns=100)
+        if is_quoted and words[0] == "run":
+            self.run_in_full.add(Path(words[1]).resolve())
         if target:
             Path(target.split("#")[0].strip()).write_text(done.stdout, encoding="utf-8")
         return done
 
-    def smaller(self, arguments: list[str], *, is_quoted: bool) -> list[str]:
-        """Scale down a command's arguments, except for runs of its own files on a page that quotes output."""
+    def is_scaled(self, name: str) -> bool:
+        """Return whether a name refers to a shipped file of which the sandbox has a smaller copy."""
+        copy = examples.find_shipped_file(name)
+        return bool(copy) and copy.read_bytes() != (ROOT / copy.relative_to(self.shipped)).read_bytes()
+
+    def smaller(self, arguments: list[str]) -> list[str]:
+        """Scale down a command's arguments, unless it only opens a saved run."""
         name = arguments[0]
-        shipped = [file for word in arguments[1:] if (file := examples.find_shipped_file(word))]
-        if name == "run" and not (shipped or is_quoted) and arguments[1].endswith(".yaml"):
-            return [*arguments, *QUICK_OPTIONS[name], *FEW_REPLICATIONS]
-        if name not in QUICK_OPTIONS or not (shipped or name in SEARCHES):
+        if name == "run" and (
+            Path(arguments[1]).is_dir() or Path(arguments[1]).resolve() in self.run_in_full
+        ):
             return arguments
         if name in SEARCHES:
             arguments = [self._searched(word) for word in arguments]
-        bare = FEW_REPLICATIONS if name == "run" and shipped[0].parent.name == "journeys" else ()
-        return [*arguments, *QUICK_OPTIONS[name], *bare]
+        return [*arguments, *QUICK_OPTIONS.get(name, ())]
 
     def _searched(self, word: str) -> str:
         """Return the small substitute for a shipped file, or for a name from that file, in a search."""
