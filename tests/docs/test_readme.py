@@ -40,7 +40,7 @@ def test_animation_is_small_and_moves(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["README.md", "README.zh.md"])
+@pytest.mark.parametrize("name", ["README.md", pytest.param("README.zh.md", marks=pytest.mark.claims)])
 def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path):
     (example,) = [block for block in blocks(ROOT / name) if block.written_to]
     shorter = example.text.replace("4000, months: 12", "1000, months: 1, warm_up_months: 1")

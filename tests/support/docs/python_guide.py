@@ -12,7 +12,7 @@ from tests.support.market.maps import write_market
 PAGE = "docs/how-to/analyst.md"
 REPLACEMENTS = (
     ('"lunch-hour"', '"../small/scenario.yaml"'),
-    ("lead=0.5", "lead=0.5, first=4, at_most=4"),
+    ("lead=0.5", "lead=0.5, at_most=20"),
     ("customers=3000", "customers=1000"),
     ("vary=", "replications=2, vary="),
     ("costs=", "replications=2, fresh=2, costs="),
