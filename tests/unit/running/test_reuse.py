@@ -170,7 +170,7 @@ def test_large_steps_are_reused_only_while_their_run_is_kept(simulated, monkeypa
 @pytest.mark.parametrize("market", [None, {}])
 def test_only_the_new_option_is_simulated(market, is_saved, simulated, tmp_path, capsys):
     out = tmp_path / "runs" if is_saved else None
-    run(build({"Two": TWO}, market), out=out, steps=True)
+    run(build({"Two": TWO}, market), out=out, steps=True, progress=True)
     simulated.clear()
     capsys.readouterr()  # the first run says where the cache is
     later = build({"Fast": FAST, "Renamed": TWO}, market)

@@ -27,7 +27,6 @@ from journeysim.language import Language, _, translate_name, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.options import build_metric_label
 from journeysim.report.sheet import (
-    COLOURS,
     TEXT_COLOUR,
     add_legend_below,
     create_panels,
@@ -38,12 +37,13 @@ from journeysim.report.sheet import (
 )
 from journeysim.scenario import Scenario, list_grid_points, list_swept_paths
 from journeysim.statistics import to_interval_tuple
+from journeysim.tones import BASELINE_COLOUR
 
 _AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
 _MAX_TICKS = 6
 _BASELINE_STYLE: Mapping[str, Any] = {"color": TEXT_COLOUR, "linestyle": ":", "linewidth": 1}
 _BAR_STYLE = {
-    "color": COLOURS[0],
+    "color": BASELINE_COLOUR,
     "alpha": 0.4,
     "linestyle": "none",
     "marker": "|",
