@@ -49,8 +49,10 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.slow)
 
 
-def pytest_collection_finish() -> None:
-    """Spare the garbage collector the imported modules and collected tests, which live until the end."""
+@pytest.fixture(scope="module", autouse=True)
+def _freeze_survivors() -> None:
+    """Spare the garbage collector the imports and caches that earlier modules have left."""
+    gc.collect()
     gc.freeze()
 
 

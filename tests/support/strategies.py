@@ -8,6 +8,7 @@ with ``files`` refer to data files in `FILES`; pass that folder to `parse_journe
 from __future__ import annotations
 
 import json
+from functools import cache
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -45,6 +46,7 @@ ROSTERS: tuple[Data, ...] = (
 CHINESE = ("取号", "柜台", "自助机", "理财", "大堂")
 
 
+@cache  # Hypothesis validates each new strategy, which takes longer than drawing from it
 def minutes(low: float, high: float) -> st.SearchStrategy[str]:
     """Generate durations with a unit, often whole minutes so that events coincide."""
     whole = st.integers(max(1, round(low)), max(1, round(high))).map(lambda value: f"{value} min")
@@ -52,6 +54,7 @@ def minutes(low: float, high: float) -> st.SearchStrategy[str]:
     return st.one_of(whole, seconds)
 
 
+@cache
 def shares(count: int) -> st.SearchStrategy[list[float]]:
     """Generate ``count`` shares in multiples of 0.05 that sum to 1; some can be 0."""
 

@@ -90,11 +90,11 @@ def test_impossible_setting_is_stored_with_its_message(explorer, monkeypatch):
     evaluate = explorer.evaluate
 
     def refuse_one(values, option):
-        if values == {"extra_wait": 20}:
+        if values == {"extra_wait": 5}:
             raise InputError.at("map.yaml", "this key requires a market")
         return evaluate(values, option=option)
 
     monkeypatch.setattr(explorer, "evaluate", refuse_one)
     stored = unpack(build_offline_page(explorer, "en"))
-    assert len(stored["snapshots"]) == 19
-    assert [failure["values"] for failure in stored["failures"]] == [{"extra_wait": 20}]
+    assert len(stored["snapshots"]) == 7
+    assert [failure["values"] for failure in stored["failures"]] == [{"extra_wait": 5}]

@@ -37,13 +37,12 @@ from journeysim.report.sheet import (
 )
 from journeysim.scenario import Scenario, list_grid_points, list_swept_paths
 from journeysim.statistics import to_interval_tuple
-from journeysim.tones import BASELINE_COLOUR
 
 _AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
 _MAX_TICKS = 6
 _BASELINE_STYLE: Mapping[str, Any] = {"color": TEXT_COLOUR, "linestyle": ":", "linewidth": 1}
 _BAR_STYLE = {
-    "color": BASELINE_COLOUR,
+    "color": TEXT_COLOUR,
     "alpha": 0.4,
     "linestyle": "none",
     "marker": "|",
