@@ -28,12 +28,15 @@ options:
 # Mappings are merged, a list goes in front of the scenario's, and ~ deletes a key. `with` names the features that this
 # one builds on, and `python` the arguments of `journeysim.run`. Data files and Python objects are defined in
 # tests/support/combinations.py. Features that give one key different values are alternatives, and are never paired.
+# `masks` names the features whose effect this one can hide, so that their other pairs are also tested without it.
 
 # Arrivals
 replayed log:
+  masks: &rates [fixed population, steady arrivals, holidays, overnight hours, open round the clock, longer hours]
   journey: {arrivals: {per_hour: ~, from_log: {file: log.csv, time: at}}}
   days: 14
 recorded days:
+  masks: *rates
   journey: {recorded: {arrivals: {from_log: {file: log.csv, time: at}}}}
   days: 14
 appointments:
@@ -43,6 +46,7 @@ appointments:
     staff: {advisers: {count: 1, cost_per_hour: 50}}
     touchpoints: {talk: {served_by: advisers, service_time: 30 min}}
 fixed population:
+  masks: [steady arrivals, turning away]
   journey: {arrivals: {population: {count: 3, back_after: 2 h}}}
 steady arrivals:
   journey: {arrivals: {steadiness: 4}}
@@ -65,6 +69,7 @@ midday closure:
 overnight hours:
   journey: {hours: {fri: 22:00-01:00}}
 open round the clock:
+  masks: [evening shift on files, channel hours, longer hours]
   journey: {hours: {mon: ~, wed: ~, mon-fri: 00:00-24:00}}
 closed day:
   options: {Change: {set: {hours.wed: closed}}}
@@ -165,6 +170,7 @@ channel hours:
 
 # Markets
 market:
+  masks: all  # it has its own metrics and outputs
   market: {customers: 300, months: 2, warm_up_months: 1}
 several branches:
   with: [market]
@@ -208,6 +214,7 @@ variants:
 stopping rule:
   replications: {until: {wait_mean_min: 5}, at_most: 3}
 one replication:
+  masks: all  # nothing varies between replications
   replications: 1
 Chinese:
   journey:
@@ -219,8 +226,10 @@ own words:
 
 # Python
 processes:
+  masks: all  # the compiled engine is not used
   python: {processes: [open_another_window]}
 paused and lent staff:
+  masks: all
   journey:
     staff: {hosts: {count: 2, serves: [lobby], cost_per_hour: 20}}
     touchpoints: {door: {queue: lobby}}

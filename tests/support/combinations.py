@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import random
 from datetime import datetime, timedelta
+from functools import reduce
 from pathlib import Path
 
 import yaml
@@ -16,6 +17,10 @@ from tests.conftest import ROOT
 BASE, FEATURES = yaml.load_all(
     (ROOT / "tests/combinations/features.yaml").read_text(encoding="utf-8"), yaml.BaseLoader
 )
+PATCHES = {
+    name: {key: value for key, value in feature.items() if key not in ("with", "masks")}
+    for name, feature in FEATURES.items()
+}
 
 
 def open_another_window(env, branch):
@@ -97,20 +102,8 @@ def list_pairs() -> list[tuple[str, str]]:
         for one, other in itertools.combinations(FEATURES, 2)
         if one not in expand([other])
         and other not in expand([one])
-        and not contradict(FEATURES[one], FEATURES[other])
+        and not contradict(PATCHES[one], PATCHES[other])
     ]
-
-
-def choose_share(seed: int) -> list[tuple[str, str]]:
-    """Return a few random pairs that are not refused and together include every feature."""
-    pairs = [pair for pair in list_pairs() if not is_refused(pair)]
-    random.Random(seed).shuffle(pairs)
-    share, missing = [], set(FEATURES)
-    while missing:
-        share.append(max(pairs, key=lambda pair: len(missing.intersection(expand(pair)))))
-        assert missing.intersection(expand(share[-1])), f"refused with every other feature: {missing}"
-        missing.difference_update(expand(share[-1]))
-    return share
 
 
 def read_refused() -> list[tuple[str, str]]:
@@ -131,16 +124,19 @@ def is_refused(features, command: str = "") -> bool:
     return any(names.issuperset(pair) for pair in REFUSED)
 
 
+def merge_features(names) -> dict:
+    """Return the scenario with these features, and with the arguments of its run under ``python``."""
+    return reduce(merge, (PATCHES[name] for name in expand(names)), BASE)
+
+
 def write_scenario(names, folder: Path) -> tuple[Path, dict]:
     """Write the scenario with these features; return its file and the arguments for `journeysim.run`."""
-    scenario = BASE
-    for name in expand(names):
-        scenario = merge(scenario, FEATURES[name])
+    scenario = merge_features(names)
     python = {
         key: [PYTHON_VALUES[each] for each in value] if isinstance(value, list) else PYTHON_VALUES[value]
         for key, value in scenario.get("python", {}).items()
     }
-    keys = {key: value for key, value in scenario.items() if key not in ("with", "python")}
+    keys = {key: value for key, value in scenario.items() if key != "python"}
     text = yaml.dump(keys, Dumper=PlainDumper, sort_keys=False, allow_unicode=True)
     for file, content in {"scenario.yaml": text, **DATA_FILES}.items():
         if file == "scenario.yaml" or file in text:
