@@ -51,7 +51,7 @@ COMMANDS = (
     "best branch/what-if.yaml --metric wait_mean_min --minimise --min-difference 5 --max-replications 20",
     "sensitivity four-tellers --metric wait_mean_min --replications 2",
     "teach four-tellers -o demo.html",
-    "explore four-tellers --customers 200 --replications 2 -o explore.html",
+    "explore one-desk.yaml --customers 200 --replications 2 -o explore.html",
 )
 """Arguments of each command to run. ``{run}`` is replaced with the saved market run."""
 
@@ -74,6 +74,7 @@ def main() -> None:
         Path(folder, "customers.csv").write_text(CUSTOMERS, encoding="utf-8")
         Path(folder, "bank/records").mkdir(parents=True)
         shutil.copy(TICKETS_FILE, Path(folder, "bank/records"))
+        shutil.copy(ROOT / "tools/one-desk.yaml", folder)
         Path(folder, "ties.gml").write_text(GRAPH, encoding="utf-8")
         Path(folder, "market.yaml").write_text(MARKET, encoding="utf-8")
 

@@ -1,19 +1,24 @@
 """Build the portable Windows zip, which runs from any folder without Python or a network connection.
 
 Run by ``make windows``, on Linux with ``micromamba``. Python comes from conda-forge, the packages have the
-versions in requirements.lock, and journeysim comes from the wheel in dist/.
+versions in requirements.lock, and journeysim comes from the wheel in dist/. Most of the time goes into
+Explore.html, which holds 16 simulated years of a market for each of over 200 slider settings.
 """
 
 from __future__ import annotations
 
+import argparse
 import fnmatch
+import hashlib
 import os
 import shutil
 import subprocess
 import sys
+import time
 import zipfile
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -48,17 +53,41 @@ _ALWAYS_INCLUDED = ("numpy/_core/tests/_natype.py",)
 _ZIPPED_PACKAGES = ("tzdata", "pygments", "rich", "markdown_it", "networkx", "xlsxwriter")
 """Pure Python packages that go into the standard library archive, so that there are fewer files to unpack."""
 
-_PAGES = (("Training.html", "teach", 1_000_000), ("Explore.html", "explore", 1_500_000))
-"""The offline pages: file name, the command that writes the page, and its size limit in bytes."""
-
 
 def main() -> None:
     """Assemble the portable folder and compress it into the zip."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--draft", action="store_true", help="save time by leaving out Explore.html")
+    is_draft = parser.parse_args().draft
     wheel = max((ROOT / "dist").glob("*win_amd64.whl"), key=lambda path: path.stat().st_mtime)
     shutil.rmtree(FOLDER, ignore_errors=True)
-    windows = _fetch_python("win-64")
-    compiler = _fetch_python("linux-64") / "bin" / "python"
-    packages = _install_packages(wheel)
+    for earlier in WORK.glob("*-windows.zip"):
+        earlier.unlink()
+    with report_time("downloads"):
+        windows = _fetch_python("win-64")
+        compiler = _fetch_python("linux-64") / "bin" / "python"
+        packages = _install_packages(wheel)
+    with report_time("the program"):
+        _assemble_program(windows, packages, compiler)
+    _add_page("Training.html", "teach", wheel, max_bytes=1_000_000)
+    if not is_draft:
+        _add_page("Explore.html", "explore", wheel, max_bytes=1_500_000)
+    archive = WORK / f"{wheel.name.split('-py3')[0]}{'-draft' if is_draft else ''}-windows.zip"
+    with report_time("the zip"):
+        _zip(FOLDER, archive, inside=WORK, method=zipfile.ZIP_DEFLATED)
+    print(_format_sizes(archive))
+
+
+@contextmanager
+def report_time(stage: str) -> Iterator[None]:
+    """Print how long a stage took."""
+    began = time.monotonic()
+    yield
+    print(f"{time.monotonic() - began:5.0f} s  {stage}", flush=True)
+
+
+def _assemble_program(windows: Path, packages: Path, compiler: Path) -> None:
+    """Put Python, the compiled packages, their licences and the launchers into the portable folder."""
     program = FOLDER / "program"
     program.mkdir(parents=True)
     _lay_out_python(windows, program)
@@ -76,11 +105,6 @@ def main() -> None:
     _copy_licences(windows, program / "licences")
     for file in (ROOT / "tools" / "windows" / "start").iterdir():
         _copy_launcher_file(file, program if file.suffix == ".py" else FOLDER)
-    for name, command, max_bytes in _PAGES:
-        _write_page(FOLDER / name, command, max_bytes)
-    archive = WORK / f"{wheel.name.split('-py3')[0]}-windows.zip"
-    _zip(FOLDER, archive, inside=WORK, method=zipfile.ZIP_DEFLATED)
-    print(_format_sizes(archive))
 
 
 def _run(*command: object, **environment: str) -> None:
@@ -150,11 +174,24 @@ def _copy_launcher_file(file: Path, folder: Path) -> None:
     (folder / file.name).write_text(text, encoding=encoding, newline="\n" if file.suffix == ".py" else "\r\n")
 
 
-def _write_page(file: Path, command: str, max_bytes: int) -> None:
-    """Generate a standalone page, which runs in any browser without journeysim."""
-    _run(ROOT / ".venv/bin/journeysim", command, "-o", file)
-    if file.stat().st_size >= max_bytes:
-        sys.exit(f"{file.name} is too large to send by email: {file.stat().st_size} bytes")
+def _add_page(name: str, command: str, wheel: Path, *, max_bytes: int) -> None:
+    """Add a standalone page, which is generated only once for the same command, sources and dependencies."""
+    with zipfile.ZipFile(wheel) as content:
+        sources = [(file.filename, file.CRC) for file in content.infolist() if _is_source(file.filename)]
+    inputs = command, sources, (ROOT / "requirements.lock").read_bytes()
+    page = WORK / "pages" / hashlib.sha256(repr(inputs).encode()).hexdigest()[:16] / name
+    if not page.exists():
+        page.parent.mkdir(parents=True, exist_ok=True)
+        with report_time(name):
+            _run(ROOT / ".venv/bin/journeysim", command, "-o", page)
+    if page.stat().st_size >= max_bytes:
+        sys.exit(f"{name} is too large to send by email: {page.stat().st_size} bytes")
+    shutil.copy(page, FOLDER)
+
+
+def _is_source(name: str) -> bool:
+    """Return whether a file of the wheel is neither its description nor compiled anew for each build."""
+    return name.startswith("journeysim/") and not name.endswith(".dll")
 
 
 def _copy_licences(windows: Path, folder: Path) -> None:
@@ -175,7 +212,7 @@ def _copy_licences(windows: Path, folder: Path) -> None:
 
 
 def _zip(folder: Path, archive: Path, *, inside: Path, method: int) -> None:
-    with zipfile.ZipFile(archive, "w", method, compresslevel=9) as target:
+    with zipfile.ZipFile(archive, "w", method) as target:
         for path in sorted(path for path in folder.rglob("*") if path.is_file()):
             target.write(path, path.relative_to(inside))
 

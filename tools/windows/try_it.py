@@ -16,13 +16,12 @@ import subprocess
 import sys
 import time
 import zipfile
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-WORK = ROOT / "build" / "windows"
+from tools.windows.build import ROOT, WORK, report_time
+
 PREFIX = WORK / "wine"
 WORKING_FOLDER = WORK / "desk"
 """Working directory of the commands."""
@@ -84,7 +83,7 @@ _COMMANDS = (
         "2",
     ),
     ("teach", "one-teller-ill", "-o", "lesson.html"),
-    ("explore", "branch/branch.yaml", "--customers", "300", "--replications", "2", "-o", "sliders.html"),
+    ("explore", "one-desk.yaml", "--customers", "300", "--replications", "2", "-o", "sliders.html"),
 )
 
 _SCANNER_SCRIPT = """
@@ -161,6 +160,7 @@ def try_every_command(windows: WineEnvironment) -> None:
     (WORKING_FOLDER / "tickets.csv").write_bytes(records.encode("gbk"))
     branch = (ROOT / "journeys/classic-bank.yaml").read_text("utf-8")
     (WORKING_FOLDER / "saved.yaml").write_text(branch, encoding="utf-8-sig", newline="\r\n")
+    shutil.copy(ROOT / "tools/one-desk.yaml", WORKING_FOLDER)
     printed = windows.run(PYTHON, "-X", "utf8", "-c", _RUN_COMMANDS_SCRIPT, json.dumps(_COMMANDS))
     assert printed.count("<0>") == len(_COMMANDS), printed
 
@@ -170,12 +170,29 @@ def try_numbers(windows: WineEnvironment) -> None:
     words = ("run", "vip-window", "--replications", "4", "--jobs", "2", "--json")
     on_windows = windows.run_journeysim(*words, "--runs-dir", "there")
     on_linux = _run_on_linux(*words, "--runs-dir", "here")
-    _assert_close(json.loads(on_windows[on_windows.index("\n{") :]), json.loads(on_linux))
+    _assert_close(_extract_json(on_windows), json.loads(on_linux))
     for folder in ("there", "here"):
         (run,) = (WORKING_FOLDER / folder).iterdir()
         _run_on_linux("report", run.relative_to(WORKING_FOLDER), "-o", f"{folder}-linux.html")
         windows.run_journeysim("report", run.relative_to(WORKING_FOLDER), "-o", f"{folder}-windows.html")
         assert (WORKING_FOLDER / f"{folder}-windows.html").is_file()
+
+
+def try_same_day_contacts(windows: WineEnvironment) -> None:
+    """Check that the compiled engine simulates same-day contacts as both engines do on Linux."""
+    shutil.copy(ROOT / "tools/windows/same-day.yaml", WORKING_FOLDER)
+    words = ("run", "same-day.yaml", "--replications", "2", "--jobs", "1", "--no-reuse", "--json")
+    printed = windows.run_journeysim(*words, "--engine", "compiled", "--runs-dir", "same-day")
+    for engine in ("compiled", "simpy"):
+        on_linux = _run_on_linux(*words, "--engine", engine, "--runs-dir", f"same-day-{engine}")
+        _assert_close(_extract_json(printed)["options"], json.loads(on_linux)["options"])
+
+
+def _extract_json(printed: str) -> Any:
+    """Return the JSON document that follows a command's messages."""
+    start = re.search(r"^\{", printed, re.MULTILINE)
+    assert start, printed
+    return json.loads(printed[start.start() :])
 
 
 def try_virus_scanner(windows: WineEnvironment) -> None:
@@ -222,7 +239,7 @@ def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.P
 def try_start(windows: WineEnvironment) -> None:
     """Check the first menu item of Start.cmd, and its warning when it is started inside the zip."""
     printed = windows.run("cmd", "/c", INSTALL_FOLDER / "journeysim" / "Start.cmd", typed="1\r\n0\r\n")
-    assert "Recommendation  " in printed, printed
+    assert re.search(r"^Waiting +mean wait, min +\d", printed, re.MULTILINE), printed
     assert "edit this file in Notepad" in printed, printed
     alone = WORK / "alone" / "Start.cmd"
     alone.parent.mkdir(exist_ok=True)
@@ -271,36 +288,32 @@ def _assert_close(on_windows: object, on_linux: object, path: str = "") -> None:
         assert on_windows == on_linux, (path, on_windows, on_linux)
 
 
-@contextmanager
-def _report_time(name: str) -> Iterator[None]:
-    began = time.monotonic()
-    yield
-    print(f"{time.monotonic() - began:5.0f} s  {name}", flush=True)
-
-
 def main(names: Sequence[str]) -> None:
     """Run the named checks, or all of them, stopping at the first failure."""
     tries = {
         "every command": try_every_command,
         "the numbers of Linux": try_numbers,
+        "same-day contacts": try_same_day_contacts,
         "a virus scanner": try_virus_scanner,
         "a kill": try_kill,
         "Ctrl-C": try_ctrl_c,
         "a double click": try_start,
     }
+    if unknown := set(names) - tries.keys():
+        sys.exit(f"unknown checks: {', '.join(sorted(unknown))}; choose from: {', '.join(tries)}")
     if shutil.which("wine") is None:
         sys.exit("make test-windows needs the Debian packages wine, gcc-mingw-w64-x86-64-win32 and locales")
     for folder in (WORKING_FOLDER, INSTALL_FOLDER, WORK / "home"):
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
-    with _report_time("Wine"):
+    with report_time("Wine"):
         windows = WineEnvironment()
     try:
-        with _report_time("unpacking"), zipfile.ZipFile(next(WORK.glob("*-windows.zip"))) as archive:
+        with report_time("unpacking"), zipfile.ZipFile(next(WORK.glob("*-windows.zip"))) as archive:
             archive.extractall(INSTALL_FOLDER)
         for name, try_ in tries.items():
             if not names or name in names:
-                with _report_time(name):
+                with report_time(name):
                     try_(windows)
     finally:
         subprocess.run(["wineserver", "-k"], env=windows.environment, check=False)
