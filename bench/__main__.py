@@ -149,8 +149,8 @@ def main() -> int:
     failed += check_delay_ratio(delay_ratio)
     if has_browser() and not check_animation():
         failed.append("animation")
-    if options.days:
-        failed += check_same_day(same_day_ms)
+    failed += check_same_day(same_day_ms) if same_day_ms else []
+    if options.days and not options.no_release:
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -253,6 +253,7 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument("--rows", type=int, nargs="*", default=list(ROWS), help="log sizes to fit")
     parser.add_argument("--repeats", type=int, default=3, help="number of runs of each engine")
     parser.add_argument("--release", default=LAST_RELEASE, help="Git revision to compare with")
+    parser.add_argument("--no-release", action="store_true", help="leave that comparison to bench.precision")
     parser.add_argument("--out", type=Path, default=Path(__file__).parent / "results")
     parser.add_argument("--no-keep", dest="keep", action="store_false", help="do not save the results")
     return parser.parse_args()
