@@ -112,3 +112,9 @@ def test_parts_run_side_by_side_except_those_that_measure_speed(monkeypatch, cap
     run()
     starts = [line.startswith("started") for line in capsys.readouterr().out.splitlines()]
     assert starts[:8] == [True, False, True, False, True, True, False, True]
+
+
+def test_a_second_start_is_refused():
+    add_check("zip", "true")
+    with checks.hold_lock(), pytest.raises(SystemExit, match="running already"):
+        run()

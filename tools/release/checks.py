@@ -8,14 +8,15 @@ The exit code is 1 unless all selected checks have passed.
 from __future__ import annotations
 
 import argparse
+import fcntl
 import hashlib
 import os
 import signal
 import subprocess
 import sys
 from collections import defaultdict
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -113,6 +114,18 @@ def _is_current(part: Part) -> bool:
     return part.folder == CHECKS[part.check].find_folder()
 
 
+@contextmanager
+def hold_lock() -> Iterator[None]:
+    """Exit if the checks are running already, because both would build in the same folders."""
+    RESULTS_FOLDER.mkdir(parents=True, exist_ok=True)
+    with (RESULTS_FOLDER / "lock").open("w") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            sys.exit("the release checks are running already; ARGS=--status shows their progress")
+        yield
+
+
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run what is left of the checks, print the table even if interrupted, and return the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -124,7 +137,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parts = list_parts(args.checks or list(CHECKS))
     if not args.status:
         cores = sorted(os.sched_getaffinity(0))
-        with suppress(KeyboardInterrupt):
+        with hold_lock(), suppress(KeyboardInterrupt):
             Runner(parts, cores, _is_current).run()
     print(f"\n{format_table(parts)}")
     one_of_each_check = {part.check: part for part in parts}.values()

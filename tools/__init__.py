@@ -1,0 +1,1 @@
+"""Scripts that maintain, check and package the project."""

@@ -1,0 +1,1 @@
+"""The build of the portable Windows zip, and its test under Wine."""
