@@ -214,8 +214,12 @@ def try_kill(windows: WineEnvironment) -> None:
     os.kill(min(processes), signal.SIGKILL)
     run.communicate()
     _wait_until(lambda: not _find_python_processes() & processes, 20)
-    printed = windows.run_journeysim("run", "vip-window", "--replications", "2000", "--runs-dir", "killed")
+    (killed,) = (WORKING_FOLDER / "killed").iterdir()
+    command = ("run", "vip-window", "--jobs", "1", "--runs-dir", "killed")
+    printed = windows.run_journeysim(*command, "--replications", "2")
     assert "--resume" in printed, printed
+    printed = windows.run_journeysim(*command, "--replications", "30", "--resume")
+    assert (killed / "result.json").is_file(), printed
 
 
 def try_ctrl_c(windows: WineEnvironment) -> None:
