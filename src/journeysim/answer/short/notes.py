@@ -34,7 +34,7 @@ UNSOUND = (
     "brief_closure", "branch_closure", "weekly_closure", "no_staff_left", "no_appointments",
     "few_appointments", "appointments_later", "fewer_arrivals", "unpaid_closure", "unpaid_closures",
     "unpaid_removal", "acquisition_cost_twice", "unpriced_successes", "missing_days", "measured_gap",
-    "few_recorded_days", "few_replications",
+    "map_limitation", "few_recorded_days", "few_replications",
 )  # fmt: skip
 """The kinds of finding by which the comparison may not mean what the user thinks."""
 REVERSING = (
@@ -46,7 +46,7 @@ REVERSING = (
 """Those that could reverse the verdict."""
 UNSEEN = (
     "assumed_states", "price_change", "backlog_clears", "backlog_remains", "added_visits", "later_slots",
-    "appointments_moved", "wait_doubled", "free_interruptions", "map_limitation", "midnight_reset",
+    "appointments_moved", "wait_doubled", "free_interruptions", "midnight_reset",
     "fixed_parameter", "branch_rating", "npv_range_explained", "customer_range_explained", "defaults",
 )  # fmt: skip
 """Those on a cost or an assumption that no row shows. All other kinds appear only in the details."""
