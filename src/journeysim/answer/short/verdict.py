@@ -42,6 +42,10 @@ _OPENINGS = {
     Verdict.NO_CHOICE: (gettext_noop("{option} {does}"), gettext_noop("With {option}, {changes}")),
 }
 """The first sentence if it gives the option's bottom line, and if it gives its changes."""
+_REASONS_TO_KEEP = {
+    Verdict.KEEP: gettext_noop("the overall gain is small"),
+    Verdict.UNDECIDED: gettext_noop("the overall gain is unclear"),
+}
 _UNRANKED = {
     Exclusion.INERT: gettext_noop("{option} changes nothing in this simulation."),
     Exclusion.SHORT_LOG: gettext_noop("{option} cannot be ranked, because the log covers too few days."),
@@ -173,9 +177,9 @@ def _draft_changes(ranking: Ranking) -> Iterator[list[_Clause]]:
                 text = _("fewer bad stories spread") if sign > 0 else _("more bad stories spread")
                 yield [clauses[0], _Clause(sign, text), clauses[1]]
     # Good news alone would not explain why the baseline stays.
-    is_kept = ranking.decision.verdict is Verdict.KEEP and not ranking.months
+    is_kept = ranking.decision.verdict in _REASONS_TO_KEEP and not ranking.months
     if is_kept and clauses and min(clauses).sign > 0 and not ranking.card.list_gains(ranking.result):
-        yield [clauses[0], _Clause(-1, _("the overall gain is small"))]
+        yield [clauses[0], _Clause(-1, _(_REASONS_TO_KEEP[ranking.decision.verdict]))]
     yield from (clauses, clauses[:1])
 
 
