@@ -159,7 +159,9 @@ def test_shared_servers_are_named_by_fit_validate_and_run(tmp_path, monkeypatch)
         ("validate", "map.yaml", "chats.csv", *few),
         ("run", "map.yaml", "--jobs", "1", *few),
     ):
-        assert "several customers at once" in " ".join(journeysim(*command).stdout.split()), command
+        printed = " ".join(journeysim(*command).stdout.split())
+        assert "several customers at once" in printed, command
+    assert "but the overall gain is unclear" in printed  # two days cannot show that more staff help
     answer = journeysim("run", "map.yaml", "--jobs", "1", "--json", *few)
     assert json.loads(answer.stdout)["limitations"] == ["shared-servers"]
 
