@@ -7,6 +7,7 @@ import json
 import threading
 
 import pytest
+from tests.support.local_cluster import wait_until
 from tests.support.pages.explore_page import TINY_MAP, create_explorer, serve
 
 from journeysim.errors import InputError
@@ -109,20 +110,21 @@ def test_unexpected_failure_is_reported_on_the_page_and_in_the_terminal(explorer
 
 @pytest.mark.slow
 def test_what_if_is_cancelled_when_the_browser_disconnects(tmp_path, monkeypatch):
-    disconnected, cancelled, pause = threading.Event(), threading.Event(), threading.Event()
-    measure, started = ReplicationStore.measure, []
+    disconnected, has_begun, finished = threading.Event(), threading.Event(), threading.Event()
+    measure, checkpoints = ReplicationStore.measure, []
 
     def measure_all_but_the_last(store, checkpoint, **arguments):
-        disconnected.wait(60)
-        started.append(arguments["replication"])
+        checkpoints.append(checkpoint)
+        has_begun.set()
+        (finished if len(checkpoints) == 6 else disconnected).wait(120)
+        return measure(store, checkpoint, **arguments)
+
+    def is_cancelled():
         try:
-            for _ in range(3000 if len(started) == 6 else 1):
-                pause.wait(0.02)
-                checkpoint()
-            return measure(store, checkpoint, **arguments)
+            checkpoints[0]()
         except Cancelled:
-            cancelled.set()
-            raise
+            return True
+        return False
 
     monkeypatch.setattr(ReplicationStore, "measure", measure_all_but_the_last)
     file = tmp_path / "map.yaml"
@@ -133,8 +135,11 @@ def test_what_if_is_cancelled_when_the_browser_disconnects(tmp_path, monkeypatch
         connection.request("GET", "/explore/results?visits=10")
         with connection.getresponse() as response:
             assert not json.loads(response.readline())["final"]
+            assert has_begun.wait(60)
+            assert not is_cancelled()
         disconnected.set()
-        assert cancelled.wait(60)
+        wait_until(is_cancelled, seconds=60)
+        finished.set()
 
 
 def test_linked_page_loads_nothing_until_it_is_requested(tmp_path):
