@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from functools import cache
+
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from journeysim.language import translate_name
 from journeysim.tones import TONE_CSS
 
 
+@cache
 def load_template(name: str) -> Template:
     """Load a Jinja template, given its path within the `journeysim` package."""
     environment = Environment(

@@ -326,7 +326,10 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
     """
     if not is_by_day(value):
         return value
-    return next((value[key] for key in reversed(value) if calendar.holds(key, day)), None)
+    for key in reversed(value):
+        if calendar.holds(key, day):
+            return value[key]
+    return None
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
