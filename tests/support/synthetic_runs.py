@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import cache
 
 import polars as pl
 
@@ -43,6 +44,8 @@ for hour, in_time in (("09:00", 0.95), ("12:30", 0.7), ("13:00", 0.78)):
     PARTS[f"half_hour/{hour}/wait_within_target_fraction"] = in_time
 REASONS = {"reason/indifferent_staff/lost": 900, "reason/waiting/lost": 100, "reason/moved/lost": 500}
 
+_parse_once = cache(parse_scenario)
+
 
 def make_run(
     options: str,
@@ -64,7 +67,7 @@ def make_run(
     """
     market = f"market: {{customers: 200, months: {months}}}\n" if months else ""
     text = f"{MAP}{market}replications: {replications}\noptions:\n{options}"
-    scenario = parse_scenario(text, "lunch.yaml")
+    scenario = _parse_once(text, "lunch.yaml")
     usual = dict.fromkeys((metric for found in changes.values() for metric in found), 0.0)
     usual |= BRANCH_METRICS | PARTS | (MARKET_METRICS | REASONS if months else {})
     rows = []

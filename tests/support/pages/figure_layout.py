@@ -30,7 +30,8 @@ def find_layout_faults(figure: Figure) -> list[str]:
     canvas = FigureCanvasAgg(figure)
     canvas.draw()
     renderer = canvas.get_renderer()
-    texts = [text for text in _texts(figure) if text not in _hidden(figure)]
+    hidden = _hidden(figure)
+    texts = [text for text in _texts(figure) if text not in hidden]
     boxes = [(text, text.get_window_extent(renderer)) for text in texts]
     messages = [
         f"outside: {text.get_text()!r}"

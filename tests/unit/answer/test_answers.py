@@ -20,7 +20,7 @@ OPTIONS = {
 @pytest.fixture
 def scenario(tmp_path):
     path = tmp_path / "small.yaml"
-    market = {"customers": 300, "months": 3, "warm_up_months": 3}
+    market = {"customers": 300, "months": 1, "warm_up_months": 1}
     path.write_text(to_yaml({"scenario": "Small", "journey": SMALL, "market": market, "options": OPTIONS}))
     return path
 

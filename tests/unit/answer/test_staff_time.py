@@ -221,7 +221,7 @@ def compare_at_desk(changes, replications=4, **settings):
 
 
 WAIT = {"queues.counter.extra_wait": "15 min"}
-YEAR = {"market": {"customers": 1000, "months": 12}}
+YEAR = {"market": {"customers": 1000, "months": 12, "warm_up_months": 2}}
 IMPATIENT = [{"to": "advice", "probability": 0.2, "after": "1 day", "patience": "1 day"}, DONE]
 
 

@@ -76,7 +76,7 @@ def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     """The keys of the service levels stay in English for programs."""
     execution = Execution(replications=2, jobs=1)
     with use_language("zh"):
-        staffing = staff(folder / "question.yaml", fresh=2, execution=execution)
+        staffing = staff(folder / "question.yaml", rule=ShiftRule((120,), 0), fresh=2, execution=execution)
     assert staffing.run.scenario.baseline == "现在"
     assert {option for option, _, _ in staffing.served_in_time} == {TODAY, PROPOSED}
     assert staffing.cost_per_week(PROPOSED) < staffing.cost_per_week(TODAY)

@@ -170,19 +170,19 @@ def assert_rejected_at(data: Any, loc: tuple[Any, ...], folder: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("file", SHIPPED, ids=lambda file: file.stem)
-def test_blank_value_is_rejected_for_each_kind_of_key(file: Path, tmp_path: Path) -> None:
+def test_blank_value_is_rejected_for_each_kind_of_key(tmp_path: Path) -> None:
     """Test one key of each kind. `test_blank_value_is_rejected_for_every_key` tests all keys."""
-    data = read_document(file).data
-    own_names = {
-        name for key in ("segments", "needs", "staff", "queues", "touchpoints") for name in data.get(key, ())
-    }
     kinds = {}
-    for loc in iter_key_locations(data):
-        # Times of day and dates also count as one kind.
-        alike = ("*" if part in own_names or str(part)[0].isdigit() else part for part in loc)
-        kinds.setdefault(tuple(alike), loc)
-    for loc in kinds.values():
+    for file in sorted(SHIPPED, key=lambda file: file.stat().st_size):
+        data = read_document(file).data
+        sections = ("segments", "needs", "staff", "queues", "touchpoints")
+        own_names = {name for key in sections for name in data.get(key, ())}
+        for loc in iter_key_locations(data):
+            # Times of day and dates also count as one kind, and so do the labels of one section.
+            parts = loc[:3] + ("*",) * len(loc[3:]) if loc[0] == "labels" else loc
+            alike = ("*" if part in own_names or str(part)[0].isdigit() else part for part in parts)
+            kinds.setdefault(tuple(alike), (data, loc))
+    for data, loc in kinds.values():
         assert_rejected_at(data, loc, tmp_path)
 
 

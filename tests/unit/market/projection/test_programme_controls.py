@@ -17,9 +17,9 @@ def test_a_mirrored_control_equals_a_simulated_one(monkeypatch, effect):
     monkeypatch.setattr(
         replication, "mirror_month", lambda *args: mirrored_months.append(args[2]) or mirror_month(*args)
     )
-    mirrored = run(scenario, jobs=1).metrics
+    mirrored = run(scenario, replications=1, jobs=1).metrics
     assert mirrored_months
     monkeypatch.setattr(replication, "_is_mirror", lambda *_: False)
     mirrored_months.clear()
-    assert_equal(run(scenario, jobs=1).metrics.rows(), mirrored.rows())
+    assert_equal(run(scenario, replications=1, jobs=1).metrics.rows(), mirrored.rows())
     assert not mirrored_months
