@@ -259,7 +259,7 @@ def _check_inputs(scenario: Scenario, rule: ShiftRule, fresh: int, *, by_date: b
     missing = sorted({day.weekday() for day in journey.open_dates} - weekdays)
     if by_date and journey.arrivals.recorded is not None:
         problem = "planning a week requires expected arrivals, not only recorded arrivals"
-        hint = "replace arrivals.from_log with arrival rates, such as per_hour: 30"
+        hint = "replace arrivals.from_log with arrival rates, such as per_hour: 20"
         yield Problem("", 0, 0, "arrivals", problem, "", hint)
     elif missing and journey.arrivals.recorded is None and not by_date:
         problem, value = (
