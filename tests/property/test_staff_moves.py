@@ -7,7 +7,7 @@ from random import Random
 
 import polars as pl
 import pytest
-from tests.support.branch.days import QUICK_CASES, changed, make_journey
+from tests.support.branch.days import EVERYTHING, changed, make_journey
 from tests.support.branch.queue_rules import add_queue_rules
 
 import journeysim
@@ -127,7 +127,7 @@ def test_a_clerk_who_is_lent_all_day_touches_no_file():
 
 @pytest.mark.slow
 def test_staff_can_move_at_random_on_a_map_with_every_rule():
-    journey = make_journey(add_queue_rules(changed(QUICK_CASES, {}), Random(3)))
+    journey = make_journey(add_queue_rules(changed(EVERYTHING, {}), Random(3)))
 
     def shuffle(env, branch, group):
         while True:

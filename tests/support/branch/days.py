@@ -200,18 +200,6 @@ These are breakdowns, line groups, head starts, wrap-up, held servers, a queue a
 and day-to-day variation.
 """
 
-QUICK_CASES: dict[str, Any] = changed(
-    EVERYTHING,
-    {
-        f"touchpoints.{name}.next": [
-            rule | {"after": "1 day", "probability": 0.05} if "after" in rule else rule
-            for rule in EVERYTHING["touchpoints"][name]["next"]
-        ]
-        for name in ("advice", "counter")
-    },
-)
-"""`EVERYTHING` with rarer and sooner follow-up contacts, so that a run needs few warm-up days."""
-
 
 def with_log(journey: Journey, rows: Sequence[tuple[float, str, str]]) -> Journey:
     """Attach one Monday of recorded arrivals, given as (minutes after midnight, segment, need)."""

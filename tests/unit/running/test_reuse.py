@@ -202,7 +202,6 @@ def test_other_costs_and_a_removed_option_need_only_the_saved_run(simulated, tmp
 
 @pytest.mark.slow
 @pytest.mark.parametrize("market", [None, {}])
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_removing_an_option_that_changes_some_days_simulates_nothing(market, simulated):
     mondays, wednesdays = ({"set": {f"hours.{day}": "09:00-11:20"}} for day in ("mon", "wed"))
     run(build({"Mon": mondays, "Wed": wednesdays}, market, journey=CASES, replications=1), steps=True)
