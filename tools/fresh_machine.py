@@ -24,7 +24,14 @@ USER = "nobody"
 LOCALE = "zh_CN.UTF-8"
 SYSTEM_PATH = ("/usr/bin", "/bin")
 REQUIRED_PROGRAMS = ("micromamba", "localedef", "unshare", "setpriv")
-HIDDEN_PROGRAMS = ("git", "chromium", "chromium-browser", "google-chrome", "firefox")
+HIDDEN_PROGRAMS = (
+    "git",
+    "chromium-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "firefox",
+)
 HIDDEN_FOLDERS = ("/usr/share/fonts", "/usr/local/share/fonts")
 INHERITED_VARIABLES = re.compile(r"PIP_.*|SSL_CERT_.*|.*_CA_BUNDLE|.*_proxy|WORKERS", re.IGNORECASE)
 """What pip needs to reach its packages, and the number of test processes."""

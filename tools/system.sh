@@ -8,6 +8,8 @@ find /usr/share/fonts /usr/local/share/fonts "$HOME/.fonts" "$HOME/.local/share/
     grep -q . || missing="$missing fonts-noto-cjk"
 command -v chromium >/dev/null || command -v chromium-browser >/dev/null ||
     command -v google-chrome >/dev/null || missing="$missing chromium"
+# The tests prefer this build, which opens a page in a fraction of the time.
+command -v chromium-headless-shell >/dev/null || missing="$missing chromium-headless-shell"
 
 if [ -z "$missing" ]; then
     echo "system: fonts and browser are already installed"

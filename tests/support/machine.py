@@ -24,7 +24,10 @@ PERSONAL_PREFIXES = (
 )  # fmt: skip
 """The beginnings of the environment variables that tests do not inherit."""
 
-PROGRAMS = {"browser": ("chromium", "chromium-browser", "google-chrome"), "git": ("git",)}
+PROGRAMS = {
+    "browser": ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"),
+    "git": ("git",),
+}
 """The optional programs, by the fixture that provides them."""
 _HIDE_FONTS = "MPL_IGNORE_SYSTEM_FONTS"
 
