@@ -81,7 +81,22 @@ how_far() {
     echo "$did $count of $(($(grep -c == "$lock") - $(lines Ignoring))) packages"
 }
 
+# The development packages include uv, which installs the others several times faster than pip. It does not
+# read pip's settings, so pip does the work if they name a mirror, and also if uv fails.
+install_with_uv() {
+    awk '/^[^ ]/ { wanted = /^uv==/ } wanted' "$lock" >"$venv/uv.lock"
+    [ -s "$venv/uv.lock" ] || return 1
+    if "$venv/bin/python" -m pip config list | grep -qE '\.(index-url|no-index|proxy)='; then
+        return 1
+    fi
+    $pip --require-hashes -r "$venv/uv.lock" &&
+        "$venv/bin/uv" pip install --python "$venv/bin/python" --no-deps --require-hashes -r "$lock"
+}
+
 echo "Installing the packages in $lock into $venv"
+if install_with_uv >"$log" 2>&1; then
+    exit 0
+fi
 touch "$venv/begun"
 $pip --progress-bar off --require-hashes -r "$lock" >"$log" 2>&1 &
 trap 'kill $! 2>/dev/null; exit 130' INT TERM
