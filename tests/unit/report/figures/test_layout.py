@@ -87,12 +87,6 @@ def test_every_public_figure_has_a_layout_test() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["emotion_curve", "gains_by_world", "option_differences", "outcome_flows"])
-def test_seven_long_names_fit(name: str, busy: Run) -> None:
-    assert not find_layout_faults(DRAWN[name](LONG, 0.05, busy))
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
 @pytest.mark.parametrize("names", [LONG, LONG[1:3], LONG[:1]], ids=["seven", "two", "one"])
 @pytest.mark.usefixtures("once_without_long_horizon")
