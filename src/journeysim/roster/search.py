@@ -27,7 +27,15 @@ from journeysim.journey import (
     join_path,
     merge_overlapping_sets,
 )
-from journeysim.language import Language, _, get_language, lazy_format, use_language, without_labels
+from journeysim.language import (
+    Language,
+    _,
+    get_language,
+    lazy_format,
+    translate_plural,
+    use_language,
+    without_labels,
+)
 from journeysim.roster.curves import (
     StaffingCurves,
     correct_curves,
@@ -290,10 +298,11 @@ def _describe_best_so_far(rosters: Mapping[str, Roster]) -> str:
 
 
 def _format_shift_counts(rosters: Mapping[str, Roster]) -> str:
-    count = _("{n} shifts on {days}")
-    counts = [
-        count.format(n=sum(roster.values()), days=format_day_key(name)) for name, roster in rosters.items()
-    ]
+    counts = []
+    for name, roster in rosters.items():
+        shifts = sum(roster.values())
+        template = translate_plural("{n} shift on {days}", "{n} shifts on {days}", shifts)
+        counts.append(template.format(n=shifts, days=format_day_key(name)))
     return _(", ").join(counts)
 
 
