@@ -8,6 +8,7 @@ except that no shared script may use a name that a page defines. ESLint is insta
 from __future__ import annotations
 
 import ast
+import fcntl
 import json
 import os
 import re
@@ -91,7 +92,9 @@ def group_scripts(source: Path) -> dict[str, set[Path]]:
 
 def find_script_problems(source: Path) -> Iterator[str]:
     """Yield ESLint's messages about the newer scripts, and the undefined names in shared ones."""
-    install_eslint()
+    with Path(__file__).open("rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # `make check` and the tests can run at the same time
+        install_eslint()
     origins: dict[str, list[tuple[Path, int]]] = {}  # by group, the file and number of each line
     with tempfile.TemporaryDirectory(dir=ESLINT_HOME) as folder:
         for group, paths in group_scripts(source).items():

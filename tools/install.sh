@@ -81,36 +81,37 @@ how_far() {
     echo "$did $count of $(($(grep -c == "$lock") - $(lines Ignoring))) packages"
 }
 
-# The development packages include uv, which installs the others several times faster than pip. It does not
-# read pip's settings, so pip does the work if they name a mirror, and also if uv fails.
+install_with_pip() {
+    touch "$venv/begun"
+    $pip --progress-bar off --require-hashes -r "$lock" >"$log" 2>&1 &
+    trap 'kill $! 2>/dev/null; exit 130' INT TERM
+    while kill -0 $! 2>/dev/null; do
+        if [ -t 1 ]; then
+            sleep 1
+            printf '\r  %-40s' "$(how_far)"
+        else
+            sleep 5
+            echo "  $(how_far)"
+        fi
+    done
+    [ ! -t 1 ] || echo
+    wait $! || fail
+}
+
+# The development packages include uv, which is several times faster than pip. It does not read pip's
+# settings, so pip does the work if they name a mirror, and also if uv fails.
 install_with_uv() {
-    awk '/^[^ ]/ { wanted = /^uv==/ } wanted' "$lock" >"$venv/uv.lock"
-    [ -s "$venv/uv.lock" ] || return 1
+    [ -n "${FOR_DEVELOPMENT:-}" ] || return 1
     if "$venv/bin/python" -m pip config list | grep -qE '\.(index-url|no-index|proxy)='; then
         return 1
     fi
+    awk '/^[^ ]/ { wanted = /^uv==/ } wanted' requirements-dev.lock >"$venv/uv.lock"
     $pip --require-hashes -r "$venv/uv.lock" &&
         "$venv/bin/uv" pip install --python "$venv/bin/python" --no-deps --require-hashes -r "$lock"
 }
 
 echo "Installing the packages in $lock into $venv"
-if install_with_uv >"$log" 2>&1; then
-    exit 0
-fi
-touch "$venv/begun"
-$pip --progress-bar off --require-hashes -r "$lock" >"$log" 2>&1 &
-trap 'kill $! 2>/dev/null; exit 130' INT TERM
-while kill -0 $! 2>/dev/null; do
-    if [ -t 1 ]; then
-        sleep 1
-        printf '\r  %-40s' "$(how_far)"
-    else
-        sleep 5
-        echo "  $(how_far)"
-    fi
-done
-[ ! -t 1 ] || echo
-wait $! || fail
+install_with_uv >"$log" 2>&1 || install_with_pip
 
 if [ "$lock" = requirements.lock ]; then
     if ! echo 'int main(void) { return 0; }' | ${CC:-cc} -x c -o "$venv/compiled" - 2>/dev/null; then

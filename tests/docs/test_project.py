@@ -121,7 +121,7 @@ def test_ci_runs_only_make_targets(root: Path) -> None:
     script = (root / ".ci/run").read_text(encoding="utf-8")
     commands = [line for line in script.splitlines() if line and not line.startswith(("#", "set ", "cd "))]
     real_data, targets = commands[:-3], commands[-3:]
-    assert targets == ["make test", "make -j2 system check", "make test-slow"]
+    assert targets == ["make test", "make system", "make -j2 check test-slow"]
     assert all(line == "fi" or "../shared/data" in line for line in real_data)
 
 

@@ -206,6 +206,7 @@ def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
     plain = [
         f"{path.relative_to(SOURCE)}: {text}"
         for path in SOURCE.rglob("*.py")
+        if re.search(rf"\b({'|'.join(place)})\(", path.read_text(encoding="utf-8"))
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
         if isinstance(node, ast.Call)
         for at in [place.get(getattr(node.func, "id", getattr(node.func, "attr", "")), len(node.args))]

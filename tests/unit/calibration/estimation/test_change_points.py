@@ -41,8 +41,8 @@ def generate_tickets(seed: int, days: int = 112) -> pl.DataFrame:
         tables.append(
             pl.DataFrame(
                 {
-                    "date": [day] * came,
-                    "arrived": [opens + timedelta(hours=at) for at in rng.uniform(0, hours, came).tolist()],
+                    "date": np.full(came, np.datetime64(day)),
+                    "arrived": np.datetime64(opens) + (rng.uniform(0, hours, came) * 3600e6).astype("m8[us]"),
                     "need": rng.choice(NEEDS, came, p=[0.5, 0.35, 0.15]),
                     "server": [f"P{one}" for one in rng.choice(there, came)],
                 },
