@@ -273,7 +273,10 @@ def _find_earlier_closing(
     min_missed : minimum number of expected arrivals per day that must be missing.
     """
     best, best_missed = None, _MIN_MISSED_ARRIVALS
+    arrivals = counts.sum(axis=0)
     for slot in range(1, HALF_HOUR_SLOTS):
+        if slot > 1 and arrivals[slot - 1] == 0:
+            continue  # the late arrivals are those of the previous slot
         late = counts[:, slot:].sum(axis=1)
         busy = np.flatnonzero(late > _MAX_STRAY_PER_DAY)
         first = int(busy[-1]) + 1 if busy.size else 0
