@@ -73,6 +73,15 @@ once_without_long_horizon = pytest.fixture(_skip_long_horizon, name="once_withou
 
 
 @pytest.fixture
+def short_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Warm up a branch for a week, in tests that need returning customers but no steady state."""
+    from journeysim.branch.cases import warm_up
+
+    count_days = warm_up.count_warm_up_days
+    monkeypatch.setattr(warm_up, "count_warm_up_days", lambda journey: min(count_days(journey), 7))
+
+
+@pytest.fixture
 def chromium(browser: str, tmp_path: Path) -> Callable[..., str]:
     """Return a function that opens a page in Chromium with a temporary profile and returns the output."""
 
@@ -82,6 +91,19 @@ def chromium(browser: str, tmp_path: Path) -> Callable[..., str]:
         return subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout
 
     return call
+
+
+_PAGES: list[Any] = []
+"""The pages that `opened` has opened, in order."""
+
+
+@pytest.fixture(autouse=True)
+def _close_pages() -> Iterator[None]:
+    """Close a test's own pages, whose animations would slow down the rest of its module."""
+    shared = len(_PAGES)
+    yield
+    while len(_PAGES) > shared:
+        _PAGES.pop().context.close()
 
 
 @pytest.fixture(scope="module")
@@ -97,6 +119,7 @@ def opened(browser: str) -> Iterator[Callable[..., Any]]:
             address: str, width: int = 1280, height: int = 720, *, is_ours: bool = True, **settings: Any
         ) -> Any:
             page = chromium.new_context(viewport={"width": width, "height": height}, **settings).new_page()
+            _PAGES.append(page)
             page.said, page.asked = [], []
             page.on("console", lambda message: page.said.append(message.text))
             page.on("pageerror", lambda error: page.said.append(str(error)))
@@ -107,4 +130,5 @@ def opened(browser: str) -> Iterator[Callable[..., Any]]:
             return page
 
         yield open_page
+        _PAGES.clear()
         chromium.close()

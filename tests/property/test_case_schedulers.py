@@ -62,7 +62,7 @@ def simulate(maps, engine):
 
 
 def describe_cases(batch):
-    return vars(batch.followed) | {"away": describe_days(batch.followed.away)}
+    return vars(batch.followed) | {"away": None}
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -72,6 +72,7 @@ def test_schedulers_agree_while_the_map_changes(seed):
     assert any(day.steps for batch in compiled for day in batch.followed.away)
     for one, other in zip(compiled, reference, strict=True):
         assert differences(one.steps, other.steps) == []
+        assert describe_days(one.followed.away) == describe_days(other.followed.away)
         np.testing.assert_equal(describe_cases(one), describe_cases(other))
 
 

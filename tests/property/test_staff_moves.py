@@ -126,6 +126,7 @@ def test_a_clerk_who_is_lent_all_day_touches_no_file():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("short_warm_up")
 def test_staff_can_move_at_random_on_a_map_with_every_rule():
     journey = make_journey(add_queue_rules(changed(EVERYTHING, {}), Random(3)))
 
