@@ -24,6 +24,11 @@ if [ -n "${PYTHON:-}" ]; then
     set -- "$PYTHON"
 else
     set -- python3 python3.15 python3.14 python3.13 python3.12 python3.11
+    # The system's build of the same version is optimised, unlike a default build from source such as pyenv's.
+    system=/usr/bin/python3
+    if new_enough $system && has_venv $system && [ "$(version_of $system)" = "$(version_of python3)" ]; then
+        set -- $system
+    fi
 fi
 too_old="" without_venv="" chosen=""
 for candidate in "$@"; do
