@@ -235,5 +235,5 @@ def test_json_has_the_results_by_step_and_delay(folder):
 @pytest.mark.parametrize("example", ["clear-the-backlog", "lunch-hour"])
 def test_details_of_the_examples_have_at_most_100_lines(example, tmp_path):
     lines = command("run", example, "--details", folder=tmp_path).stdout.splitlines()
-    assert lines[3].startswith("Recommendation")
+    assert lines[3].startswith("Choose ")
     assert len(lines) <= 100
