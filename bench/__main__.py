@@ -100,7 +100,7 @@ def main() -> int:
     markets = [measure_market(people) for people in options.people]
     if markets:
         print_markets(markets)
-    delay_ratio = measure_delay_ratio() if markets else None
+    delay_ratio = measure_delay_ratio() if options.days else None
     fits = measure_fits(options.rows)
     if fits:
         print_fits(fits)
@@ -147,7 +147,7 @@ def main() -> int:
     for what in failed:
         print(f"FAILED CPU time grows too fast with the number of {what}")
     failed += check_delay_ratio(delay_ratio)
-    if has_browser() and not check_animation():
+    if options.days and has_browser() and not check_animation():
         failed.append("animation")
     failed += check_same_day(same_day_ms) if same_day_ms else []
     if options.days and not options.no_release:

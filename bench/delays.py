@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import statistics
 import tempfile
 import time
 from pathlib import Path
@@ -73,7 +74,7 @@ def _build_scenario(delay: dict[str, Any], *, has_files: bool = False) -> dict[s
 
 
 def measure_delay_ratio() -> float:
-    """Return the CPU time of the market with its delay, divided by the time without it (best of 3)."""
+    """Return the CPU time of the market with its delay, divided by the time without it (median of 5)."""
     with tempfile.TemporaryDirectory() as folder:
 
         def measure(delay: dict[str, Any]) -> float:
@@ -83,8 +84,8 @@ def measure_delay_ratio() -> float:
             journeysim.run(path, replications=4, jobs=1, steps=False, progress=None, reuse=False)
             return time.process_time() - started
 
-        delayed, at_once = zip(*((measure(_DELAY), measure({})) for _ in range(3)), strict=True)
-    return float(min(delayed) / min(at_once))
+        # Neighbouring runs are compared, because the machine's speed drifts.
+        return statistics.median(measure(_DELAY) / measure({}) for _ in range(5))
 
 
 def check_delay_ratio(ratio: float | None) -> list[str]:

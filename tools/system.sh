@@ -23,11 +23,27 @@ if [ "$(id -u)" != 0 ]; then
     echo "system: not root; run: sudo apt-get install --no-install-recommends$missing. Tests that need them will be skipped."
     exit 0
 fi
+
+# One package that this distribution lacks would make apt-get refuse all the others.
+drop_unavailable() {
+    available=""
+    for package in $missing; do
+        if apt-cache show "$package" 2>/dev/null | grep -q '^Version:'; then
+            available="$available $package"
+        else
+            echo "system: this distribution has no $package"
+        fi
+    done
+    missing=$available
+    [ -n "$missing" ] || exit 0
+}
+
 echo "system: installing$missing"
 log=$(mktemp)
+trap 'rm -f "$log"' EXIT
 # shellcheck disable=SC2086  # word splitting is intended
-if { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; } \
-    >"$log" 2>&1 </dev/null; then
+if apt-get update -qq >"$log" 2>&1 </dev/null && drop_unavailable &&
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >"$log" 2>&1 </dev/null; then
     # Clear matplotlib's font cache so that it finds the new fonts.
     rm -f "${MPLCONFIGDIR:-${XDG_CACHE_HOME:-$HOME/.cache}/matplotlib}"/fontlist-*.json
     echo "system: installed$missing"
@@ -35,4 +51,3 @@ else
     tail -n 5 "$log"
     echo "system: apt-get could not install$missing. Tests that need them will be skipped."
 fi
-rm -f "$log"

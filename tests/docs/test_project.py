@@ -205,6 +205,45 @@ def test_installer_reports_a_missing_python(tmp_path: Path, root: Path) -> None:
     assert done.stderr.startswith("journeysim needs Python 3.11 or newer; none was found")
 
 
+def write_program(path: Path, script: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/sh\n{script}\n")
+    path.chmod(0o755)
+
+
+@pytest.mark.parametrize(
+    ("settings", "uv_code", "installers"),
+    [("", 0, ["uv"]), ("", 1, ["uv", "pip"]), ("global.index-url=mirror", 0, ["pip"])],
+    ids=["uv works", "uv fails", "pip has a mirror"],
+)
+def test_installer_falls_back_from_uv_to_pip(tmp_path, root, settings, uv_code, installers):
+    write_program(tmp_path / "tools/install.sh", (root / "tools/install.sh").read_text())
+    python = f'case "$*" in *"config list") echo {settings};; *dev.lock) echo pip >>calls;; esac'
+    write_program(tmp_path / ".venv/bin/python", python)
+    write_program(tmp_path / ".venv/bin/uv", f"echo uv >>calls; exit {uv_code}")
+    write_program(tmp_path / "bin/sleep", "")
+    (tmp_path / "requirements-dev.lock").write_text("uv==1\n")
+    environment = {"PATH": f"{tmp_path}/bin:/usr/bin:/bin", "FOR_DEVELOPMENT": "1", "PYTHON": "false"}
+    subprocess.run([tmp_path / "tools/install.sh", "requirements-dev.lock"], env=environment, check=True)
+    assert (tmp_path / "calls").read_text().split() == installers
+
+
+def test_a_package_that_the_distribution_lacks_does_not_block_the_others(tmp_path, root):
+    stand_ins = {
+        "find": "",
+        "id": "echo 0",
+        "apt-cache": '[ "$2" != chromium-headless-shell ] && echo Version: 1',
+        "apt-get": 'echo "$@" >last-call',
+    }
+    for name, script in stand_ins.items():
+        write_program(tmp_path / name, script)
+    for name in ("grep", "mktemp", "rm"):
+        (tmp_path / name).symlink_to(shutil.which(name))
+    environment = {"PATH": str(tmp_path), "HOME": str(tmp_path)}
+    subprocess.run(["/bin/sh", root / "tools/system.sh"], cwd=tmp_path, env=environment, check=True)
+    assert (tmp_path / "last-call").read_text().endswith("recommends fonts-noto-cjk chromium\n")
+
+
 def test_editor_check_is_skipped_without_node(root: Path) -> None:
     done = subprocess.run(
         [sys.executable, str(root / "tools/check_editor.py")],
