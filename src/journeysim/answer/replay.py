@@ -59,7 +59,7 @@ def replay_tasks(
     require_custom_rules(run, rules)
     warn_of_new_simulation(run)
     for replication in replications:
-        results = [each for task in tasks for each in deserialise_task(task).run_replication(replication)]
+        results = [each for task in tasks for each in deserialise_task(task).replay(replication)]
         check_replay(run, rules, replication, {result.option: result.metrics for result in results})
         yield from ((replication, result) for result in results)
 

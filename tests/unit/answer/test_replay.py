@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from unittest import mock
 
 import polars as pl
 import pytest
+from tests.support.combinations import write_scenario
 from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim import InputError
+from journeysim.running.tasks import MarketTask
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
 TABLES = ("cases", "timeline", "stories", "network", "customers")
@@ -87,3 +90,12 @@ def test_the_adjusted_copy_of_a_run_is_reproduced_too():
     run = journeysim.run(question, replications=1, jobs=1, steps=False)
     assert not run.on_equal_terms.metrics.equals(run.metrics)
     assert run.on_equal_terms.customers.equals(run.customers)
+
+
+@pytest.mark.slow
+def test_cases_are_replayed_without_the_longer_simulation_for_the_npv(tmp_path):
+    file, _ = write_scenario(("programmes", "new customers"), tmp_path)
+    with pytest.warns(journeysim.InputWarning):  # one option changes nothing
+        run = journeysim.run(file, replications=1, jobs=1, progress=None)
+    with mock.patch.object(MarketTask, "_project_long", side_effect=AssertionError):
+        assert set(run.cases["option"]) == {"Today", "Same", "Change"}

@@ -117,6 +117,7 @@ class Calendar:
         self._bank_hours = {key: line for key, line in hours.lines.items() if not self._needs_bank_days(key)}
         self._terms: dict[str, list[str]] = {}
         self._match_cache: dict[tuple[str, date], bool] = {}
+        self._bank_days: dict[date, bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
         """Return whether a date belongs to a set of days such as ``mon-fri``.
@@ -133,9 +134,10 @@ class Calendar:
 
     def is_bank_day(self, day: date) -> bool:
         """Return whether a date is a working day on which the branch is open."""
-        return (
-            is_working_day(self._country, day) and get_value_for_date(self._bank_hours, self, day) is not None
-        )
+        if day not in self._bank_days:
+            is_open = get_value_for_date(self._bank_hours, self, day) is not None
+            self._bank_days[day] = is_open and is_working_day(self._country, day)
+        return self._bank_days[day]
 
     @cached_property
     def open_weekdays(self) -> list[date]:
