@@ -53,6 +53,8 @@ def test_best_option_depends_on_variant_when_npvs_reverse(tmp_path):
         comparison.answer
         == "The best option depends on the variant: One more teller under cheap; Today under dear."
     )
+    ranges = [cell for row in comparison.format_table().rows for cell in row if " to " in cell]
+    assert any("." not in cell for cell in ranges), "a rounded NPV has no decimals"
 
 
 def choose(option, beaten="", tied="", *, is_decided=True):
