@@ -36,8 +36,9 @@ def count_ratings(scored: ScoredCases, rules: ExperienceRules, among: BoolArray 
     }
     for scope, column in (("segment", scored.cases.segment), ("need", scored.cases.need)):
         for key in np.unique(column).tolist():
+            has_key = column == key
             for name, is_in_class in classes.items():
-                ratings[scope, key, name] = int(np.count_nonzero(is_in_class & (column == key)))
+                ratings[scope, key, name] = int(np.count_nonzero(is_in_class & has_key))
     return ratings
 
 

@@ -53,11 +53,11 @@ def record_last_outcomes(state: State, ended: Sequence[EndedCases]) -> None:
 def sum_churn_by_outcome(state: State, risk: FloatArray, reported: CustomerFlows) -> dict[str, FloatArray]:
     """Return our customers and their expected losses in a month, by last outcome.
 
-    ``risk`` is each person's probability of leaving. Both sums are scaled to the reported totals.
+    ``risk`` is each customer's probability of leaving. Both sums are scaled to the reported totals.
     """
     assert state.last_outcome is not None
     ours, size = state.bank == OURS, len(state.outcome_names)
-    sums = np.array([np.bincount(state.last_outcome[ours], weight, size) for weight in (None, risk[ours])])
+    sums = np.array([np.bincount(state.last_outcome[ours], weight, size) for weight in (None, risk)])
     totals = np.array([merge_our_cohorts(reported.before)[OURS].sum(), reported.lost.sum()])
     scale = totals / np.maximum(sums.sum(axis=1), np.finfo(float).eps)
     return dict(zip(state.outcome_names, sums.T * scale, strict=True))

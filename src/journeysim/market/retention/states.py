@@ -200,12 +200,12 @@ def compute_state_hazard_factor(option: OptionState, month: int, elapsed: int) -
 def remove_expected_losses(option: OptionState, risk: FloatArray) -> StateFigures:
     """Take the month's losses off the expected members, before anybody moves.
 
-    ``risk`` is each person's probability of leaving.
+    ``risk`` is the probability of leaving for each of our customers.
     """
     figures = {}
     for name, each in option.states.members.items():
         ours, before = np.flatnonzero(option.state.bank == OURS), each.expected.sum(axis=0)
-        leaves = _average_by_cell(option, each, ours, risk[ours])[1]
+        leaves = _average_by_cell(option, each, ours, risk)[1]
         each.expected *= 1 - leaves
         figures["state", name, "customer_months"] = float(before.sum())
         figures["state", name, "lost"] = float((before * leaves).sum())
