@@ -62,8 +62,24 @@ def label_exposures(
     return told
 
 
-def find_strongest_steps(visit: IntArray, strength: FloatArray, visits: int) -> tuple[IntArray, FloatArray]:
-    """Return the row and the strength of each visit's strongest step, or of the last of several."""
-    out = np.zeros(visits, dtype=np.int64), np.full(visits, -np.inf)
-    call("find_strongest_steps", *out, np.ascontiguousarray(visit), strength, visit.size)
+def find_strongest_steps(
+    places: tuple[IntArray, IntArray],
+    scores: tuple[FloatArray, FloatArray],
+    weight: FloatArray,
+    is_bad: BoolArray,
+) -> tuple[IntArray, FloatArray]:
+    """Return the row and the strength of each visit's strongest step, or of the last of several.
+
+    ``places`` are the steps' visits and touchpoints, and ``scores`` their scores and worst moments.
+    """
+    out = np.zeros(is_bad.size, dtype=np.int64), np.full(is_bad.size, -np.inf)
+    call(
+        "find_strongest_steps",
+        *out,
+        *map(np.ascontiguousarray, places),
+        *scores,
+        weight,
+        is_bad,
+        places[0].size,
+    )
     return out

@@ -112,5 +112,5 @@ def _digest_program() -> str:
     paths = (Path(at, name) for at, _, names in walked for name in names if name.endswith(_PROGRAM_FILES))
     versions = [sys.platform, platform.machine(), importlib.metadata.version("scipy")]
     return hashlib.sha256(
-        b"".join([repr(versions).encode(), *map(Path.read_bytes, sorted(paths))])
+        b"".join([repr(versions).encode(), *map(Path.read_bytes, sorted(paths, key=str))])
     ).hexdigest()

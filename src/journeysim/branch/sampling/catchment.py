@@ -187,7 +187,7 @@ class BranchCustomers:
             all_arrivals.segment[scheduled], all_arrivals.draw_id[scheduled], streams
         )
         selected = compiled.find_customers(potential.sort_order, person, self.is_customer)
-        return replace(all_arrivals[selected], person=person[selected])
+        return replace(all_arrivals, person=person)[selected]
 
     def count_walk_ins(self, batches: Sequence[CandidateArrivals]) -> FloatArray:
         """Return the sampled and the expected number of walk-in visits by the branch's customers.

@@ -165,7 +165,7 @@ typedef struct {
     double *size;                /* by cell: number of people */
     double *by_reason;           /* by cell, then reason: expected leavers, in our cohorts only */
     double *to_bank;             /* by cell, then bank: expected moves */
-    double *by_choice;           /* by cell, then Choice: expected moves to our bank, if `u` is given */
+    double *by_choice;           /* by cell, then Choice, or NULL: expected moves to our bank */
     int64_t *mover;              /* the people who move */
     double *mover_probabilities; /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
     /* by cell, in our cohorts only and if `u` is given: the sum of the customers' future risks, and that sum weighted
@@ -263,7 +263,7 @@ EXPORT int64_t evaluate_moves(
         p.size = banks->people - p.begin < BLOCK ? banks->people - p.begin : BLOCK;
         compute_probabilities(&p, people, banks, choice_inputs, interventions);
         add_expected_moves(out, cell, &p, people, count);
-        if (out->u) add_choices(out->by_choice, cell, &p, people, banks, choice_inputs, interventions->recruited);
+        if (out->by_choice) add_choices(out->by_choice, cell, &p, people, banks, choice_inputs, interventions->recruited);
         for (int64_t i = 0; out->u && i < p.size; i++) {
             if (out->u[p.begin + i] >= p.switches[i] + p.is_replaced[i]) continue;
             for (int64_t k = 0; k < columns; k++) out->mover_probabilities[movers * columns + k] = scratch[k][i];

@@ -94,12 +94,15 @@ EXPORT void resample_visits(
     }
 }
 
-/* Finds each visit's step of the greatest strength. NaN is weakest, and the last step wins a tie. */
+/* Finds each visit's step of the greatest strength, which is the weighted pain of its worst moment in a bad visit,
+ * and otherwise its weighted score. NaN is weakest, and the last step wins a tie. */
 EXPORT void find_strongest_steps(
-    int64_t *restrict row, double *restrict strongest, const int64_t *visit, const double *strength, int64_t steps) {
+    int64_t *restrict row, double *restrict strongest, const int64_t *visit, const int64_t *touchpoint,
+    const double *step_score, const double *worst_moment, const double *weight, const uint8_t *is_bad, int64_t steps) {
     for (int64_t i = 0; i < steps; i++) {
         const int64_t own = visit[i];
-        const double value = strength[i] > -INFINITY ? strength[i] : -INFINITY, before = strongest[own];
+        const double felt[] = {step_score[i], -worst_moment[i]}, strength = felt[is_bad[own]] * weight[touchpoint[i]];
+        const double value = strength > -INFINITY ? strength : -INFINITY, before = strongest[own];
         row[own] += (value >= before) * (i - row[own]); /* avoids an unpredictable branch */
         strongest[own] = value > before ? value : before;
     }

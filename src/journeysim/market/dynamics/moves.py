@@ -111,7 +111,7 @@ class ChurnChoiceModel:
         u = memo.get_or_compute(
             ("leaving", month), lambda: _draw_uniforms(streams, "leaving", np.arange(state.people), 0, month)
         )
-        expected, movers, sums = self._evaluate(u)
+        expected, movers, sums = self._evaluate(u, by_choice=True)
         person = movers.person
         # Death and moving away come first, so that they affect the same people in every option.
         reason = (u[person] >= movers.churn[:-1].cumsum(axis=0)).sum(axis=0)
@@ -135,7 +135,7 @@ class ChurnChoiceModel:
         )
 
     def _evaluate(
-        self, u: FloatArray | None
+        self, u: FloatArray | None, *, by_choice: bool = False
     ) -> tuple[CustomerFlows, MoveProbabilities, market_loops.MoveOutputs]:
         """Evaluate the churn model, returning the expected customer flows between banks.
 
@@ -150,7 +150,7 @@ class ChurnChoiceModel:
             size=np.zeros(cells),
             by_reason=np.zeros((*cells, reasons)),
             to_bank=np.zeros((*cells, banks)),
-            by_choice=np.zeros((*cells, len(CHOICES) - 1)),
+            by_choice=np.zeros((*cells, len(CHOICES) - 1)) if by_choice else None,
             mover=np.empty(capacity, dtype=np.int64),
             mover_probabilities=np.empty((capacity, reasons + 2 * banks)),
             future_risk=np.zeros(cells),
