@@ -42,7 +42,6 @@ typedef struct {
     int64_t begin, size;
     Row *churn;                     /* by reason */
     Row *as_leaver, *as_newcomer;   /* by bank: the choice of a switcher, and of a newcomer who replaces them */
-    Row *weight;                    /* by bank: exp(utility) of its reputation */
     double *switches, *is_replaced; /* sums of `churn`: the voluntary reasons, and death or moving away */
     int64_t newcomer_row[BLOCK], leaver_row[BLOCK]; /* positions in the tables of `ChoiceInputs` */
 } Probabilities;
@@ -119,9 +118,9 @@ static void compute_choices(
         as_newcomer[i] = reach * (count + 1) * origin_stride + people->segment[p->begin + i] * count;
         as_leaver[i] = as_newcomer[i] + (people->bank[p->begin + i] + 1) * origin_stride;
     }
-    memcpy(p->as_leaver, p->weight, (size_t)count * sizeof(Row));
+    /* So far, `as_newcomer` holds each bank's weight, which is exp(utility) of its reputation. */
+    memcpy(p->as_leaver, p->as_newcomer, (size_t)count * sizeof(Row));
     for (int64_t bank = 0; bank < count; bank++) weigh_experience(p, banks, in->experience, bank);
-    memcpy(p->as_newcomer, p->weight, (size_t)count * sizeof(Row));
     normalise_weights(p->as_leaver, in, as_leaver, count, size);
     normalise_weights(p->as_newcomer, in, as_newcomer, count, size);
 }
@@ -147,7 +146,7 @@ static void apply_programmes(Probabilities *p, const Interventions *in, int64_t 
 static void compute_probabilities(
     Probabilities *p, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *choice_inputs,
     const Interventions *interventions) {
-    compute_block_hazards(p->churn, p->weight, people, banks, p->begin, p->size);
+    compute_block_hazards(p->churn, p->as_newcomer, people, banks, p->begin, p->size);
     for (int r = OTHER_RELATIONSHIPS; interventions->factor && r < REASONS; r++)
         for (int64_t i = 0; i < p->size; i++) p->churn[r][i] *= interventions->factor[p->begin + i];
     for (int64_t bank = 0; bank < banks->banks; bank++)
@@ -174,6 +173,17 @@ typedef struct {
     double risk_fading;          /* monthly rate at which a customer's present risk fades */
 } MoveOutputs;
 
+/* Adds a block's people, and their expected moves to each bank, to the sums by cell. */
+static inline void add_destinations(
+    double *restrict to_bank, double *restrict people, const int64_t *cell, const Probabilities *p, int64_t banks) {
+    for (int64_t i = 0; i < p->size; i++) {
+        const double switches = p->switches[i], is_replaced = p->is_replaced[i];
+        people[cell[i]] += 1.0;
+        for (int64_t bank = 0; bank < banks; bank++)
+            to_bank[cell[i] * banks + bank] += switches * p->as_leaver[bank][i] + is_replaced * p->as_newcomer[bank][i];
+    }
+}
+
 /* Adds a block's expected moves to the sums, and lists each person's `cell`. */
 static void add_expected_moves(
     const MoveOutputs *out, int64_t *restrict cell, const Probabilities *p, const HazardInputs *people, int64_t banks) {
@@ -184,13 +194,9 @@ static void add_expected_moves(
         ours[count] = i;
         count += current_bank[i] == OURS;
     }
-    for (int64_t i = 0; i < size; i++) {
-        double *restrict cell_sums = out->to_bank + cell[i] * banks;
-        const double switches = p->switches[i], is_replaced = p->is_replaced[i];
-        out->size[cell[i]] += 1.0;
-        for (int64_t bank = 0; bank < banks; bank++)
-            cell_sums[bank] += switches * p->as_leaver[bank][i] + is_replaced * p->as_newcomer[bank][i];
-    }
+    /* The usual number of banks gets its own copy of the loop, which the compiler unrolls. */
+    if (banks == 3) add_destinations(out->to_bank, out->size, cell, p, 3);
+    else add_destinations(out->to_bank, out->size, cell, p, banks);
     for (int64_t k = 0; k < count; k++) {
         double *restrict cell_sums = out->by_reason + cell[ours[k]] * ALL_REASONS;
         _Pragma("GCC unroll 9") for (int r = 0; r < ALL_REASONS; r++) cell_sums[r] += p->churn[r][ours[k]];
@@ -222,42 +228,51 @@ VECTORISED static void flag_recommended(
     }
 }
 
+/* Splits the probabilities of joining us by the way of choosing, for leavers or for newcomers. */
+VECTORISED static void split_joins(
+    Row *restrict part, const double *moves, const double *picks_us, const double *recruited,
+    const double *is_recommended, const int64_t *row, const ChoiceInputs *in, int64_t count) {
+    const double *restrict other_criteria = in->other_criteria + OURS, *restrict by_size = in->by_size + OURS;
+    for (int64_t i = 0; i < count; i++) {
+        double chooses = moves[i] - recruited[i], joins = moves[i] * picks_us[i] - recruited[i];
+        double other = other_criteria[row[i]], size = by_size[row[i]];
+        double by_reputation = max_value(joins - chooses * other, 0.0);
+        part[WORD_OF_MOUTH][i] = by_reputation * is_recommended[i];
+        part[IMPRESSION][i] = by_reputation * (1.0 - is_recommended[i]);
+        part[SIZE][i] = chooses * size;
+        part[CONVENIENCE][i] = chooses * (other - size);
+    }
+}
+
 /* Splits a block's expected moves to our bank by the way in which people chose it. */
 static void add_choices(
     double *by_choice, const int64_t *cell, const Probabilities *p, const HazardInputs *people,
     const BankAttraction *banks, const ChoiceInputs *in, const double *recruit_probability) {
-    Row is_recommended[2];
+    static const Row nobody = {0.0};
+    Row is_recommended[2], leaver[RECRUITED], newcomer[RECRUITED], recruited = {0.0};
+    for (int64_t i = 0; recruit_probability && i < p->size; i++) {
+        recruited[i] = recruit_probability[p->begin + i] * (1.0 - p->is_replaced[i]);
+        by_choice[cell[i] * CHOICES + RECRUITED] += recruited[i];
+    }
     flag_recommended(is_recommended[0], is_recommended[1], p, people->bank + p->begin, banks, in->rating);
+    split_joins(leaver, p->switches, p->as_leaver[OURS], recruited, is_recommended[0], p->leaver_row, in, p->size);
+    split_joins(newcomer, p->is_replaced, p->as_newcomer[OURS], nobody, is_recommended[1], p->newcomer_row, in, p->size);
     for (int64_t i = 0; i < p->size; i++) {
-        double recruited = recruit_probability ? recruit_probability[p->begin + i] * (1.0 - p->is_replaced[i]) : 0.0;
-        const double chooses[] = {p->switches[i] - recruited, p->is_replaced[i]};
-        const double joins[] = {
-            p->switches[i] * p->as_leaver[OURS][i] - recruited, p->is_replaced[i] * p->as_newcomer[OURS][i]};
-        const int64_t row[] = {p->leaver_row[i] + OURS, p->newcomer_row[i] + OURS};
         double *restrict sums = by_choice + cell[i] * CHOICES;
-        for (int k = 0; k < 2; k++) {
-            double other = in->other_criteria[row[k]], size = in->by_size[row[k]];
-            double by_reputation = max_value(joins[k] - chooses[k] * other, 0.0);
-            sums[WORD_OF_MOUTH] += by_reputation * is_recommended[k][i];
-            sums[IMPRESSION] += by_reputation * (1.0 - is_recommended[k][i]);
-            sums[SIZE] += chooses[k] * size;
-            sums[CONVENIENCE] += chooses[k] * (other - size);
-        }
-        sums[RECRUITED] += recruited;
+        for (int way = 0; way < RECRUITED; way++) sums[way] = sums[way] + leaver[way][i] + newcomer[way][i];
     }
 }
 
 /* Sums everybody's probabilities, lists those of the sampled movers, and returns the number of movers. `scratch`
- * holds ALL_REASONS + 3 * banks + 2 rows. */
+ * holds ALL_REASONS + 2 * banks + 2 rows. */
 EXPORT int64_t evaluate_moves(
     const MoveOutputs *out, Row *scratch, const HazardInputs *people, const BankAttraction *banks,
     const ChoiceInputs *choice_inputs, const Interventions *interventions) {
     const int64_t count = banks->banks, columns = ALL_REASONS + 2 * count;
     Probabilities p = {
         .churn = scratch, .as_leaver = scratch + ALL_REASONS, .as_newcomer = scratch + ALL_REASONS + count};
-    p.weight = scratch + columns;
-    p.switches = scratch[columns + count];
-    p.is_replaced = scratch[columns + count + 1];
+    p.switches = scratch[columns];
+    p.is_replaced = scratch[columns + 1];
     int64_t movers = 0, cell[BLOCK];
     for (p.begin = 0; p.begin < banks->people; p.begin += BLOCK) {
         p.size = banks->people - p.begin < BLOCK ? banks->people - p.begin : BLOCK;
