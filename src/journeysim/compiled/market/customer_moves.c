@@ -256,7 +256,8 @@ static void add_choices(
     }
     flag_recommended(is_recommended[0], is_recommended[1], p, people->bank + p->begin, banks, in->rating);
     split_joins(leaver, p->switches, p->as_leaver[OURS], recruited, is_recommended[0], p->leaver_row, in, p->size);
-    split_joins(newcomer, p->is_replaced, p->as_newcomer[OURS], nobody, is_recommended[1], p->newcomer_row, in, p->size);
+    split_joins(
+        newcomer, p->is_replaced, p->as_newcomer[OURS], nobody, is_recommended[1], p->newcomer_row, in, p->size);
     for (int64_t i = 0; i < p->size; i++) {
         double *restrict sums = by_choice + cell[i] * CHOICES;
         for (int way = 0; way < RECRUITED; way++) sums[way] = sums[way] + leaver[way][i] + newcomer[way][i];
@@ -278,7 +279,8 @@ EXPORT int64_t evaluate_moves(
         p.size = banks->people - p.begin < BLOCK ? banks->people - p.begin : BLOCK;
         compute_probabilities(&p, people, banks, choice_inputs, interventions);
         add_expected_moves(out, cell, &p, people, count);
-        if (out->by_choice) add_choices(out->by_choice, cell, &p, people, banks, choice_inputs, interventions->recruited);
+        if (out->by_choice)
+            add_choices(out->by_choice, cell, &p, people, banks, choice_inputs, interventions->recruited);
         for (int64_t i = 0; out->u && i < p.size; i++) {
             if (out->u[p.begin + i] >= p.switches[i] + p.is_replaced[i]) continue;
             for (int64_t k = 0; k < columns; k++) out->mover_probabilities[movers * columns + k] = scratch[k][i];
