@@ -14,7 +14,7 @@ from typing import Any
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.day_plan import OpenDay, is_open
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.arrivals import (
     ArrivalArrays,
@@ -27,7 +27,7 @@ from journeysim.branch.sampling.arrivals import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import StructArray
-from journeysim.journey import RecordedArrivals
+from journeysim.journey import Journey, RecordedArrivals
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 
@@ -148,20 +148,27 @@ class Catchment:
         return self.branch_name, tuple(self.members_per_customer.tolist()), tuple(day.number for day in days)
 
 
-def assign_log_day(day: OpenDay, log: RecordedArrivals | None, streams: RandomStreams) -> OpenDay:
+def assign_log_day(day: OpenDay, journey: Journey, streams: RandomStreams) -> OpenDay:
     """Choose at random which date of the arrival log a simulated day replays.
 
-    The recorded date has the same weekday as the simulated day.
+    The recorded date has the same weekday as the simulated day, and is not one that the map closes.
 
     All days of a week use the same random number, as do all options. If the log has no such date, the day is
     returned unchanged and has no arrivals.
     """
-    matching_days = () if log is None else log.dates_like(day.date)
-    if not matching_days:
+    if (log := journey.arrivals.recorded) is None:
+        return day
+    matching_days = log.dates_like(day.date)
+    open_days = [each for each in matching_days if is_open(journey, log.dates[each])]
+    if not open_days:
         return day
     week = np.array([day.number + _DAYS_PER_WEEK - day.date.weekday()])
     u = float(streams.uniforms("arrivals/recorded week", DrawId.of(week, 0, np.zeros_like(week)))[0])
-    return day._replace(log_day=matching_days[int(u * len(matching_days))])
+    place, remainder = divmod(u * len(matching_days), 1)
+    # Only a closed date is drawn again, so that options that close different dates share all other days.
+    if (chosen := matching_days[int(place)]) not in open_days:
+        chosen = open_days[int(remainder * len(open_days))]
+    return day._replace(log_day=chosen)
 
 
 _DAYS_PER_WEEK = 7
