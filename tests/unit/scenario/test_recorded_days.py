@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from datetime import date, timedelta
 
 import numpy as np
@@ -10,7 +11,7 @@ import pytest
 
 from journeysim.answer.finished_run import run
 from journeysim.answer.recommendation import describe_basis
-from journeysim.branch import simulate_replication
+from journeysim.branch import OpenDay, RandomStreams, assign_log_day, simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import load_journey
 from journeysim.roster.map_file import write_shifts
@@ -366,3 +367,20 @@ def test_removing_missing_recorded_days_is_rejected(path):
     file.write_text("scenario: Usual\njourney: map.yaml\nremove: [recorded]\n")
     with pytest.raises(InputError, match="nothing to remove"):
         load_scenario(file)
+
+
+def test_only_a_closed_date_of_the_log_is_drawn_again(path):
+    mondays = [date(2027, 1, day) for day in (11, 18, 25)]  # the second is a holiday
+    path.with_name("came.csv").write_text("\n".join(["at", *(f"{day} 09:30" for day in mondays)]))
+    text = MAP.partition("recorded:")[0].replace("per_hour: 30", "from_log: {file: came.csv, time: at}")
+    path.write_text(
+        text.replace("open: 09:00, close: 12:00}", "mon: 09:00-12:00, holiday: closed}\ncountry: US")
+    )
+    journey, streams = load_journey(path), RandomStreams(1, 0)
+    log = journey.arrivals.recorded
+    days = [OpenDay(7 * week, MONDAY + timedelta(weeks=week)) for week in range(600)]
+    draws = Counter(
+        (assign_log_day(day, log, streams).log_day, assign_log_day(day, log, streams, journey).log_day)
+        for day in days
+    )
+    assert draws == pytest.approx({(0, 0): 200, (1, 0): 100, (1, 2): 100, (2, 2): 200}, abs=35)

@@ -148,27 +148,27 @@ class Catchment:
         return self.branch_name, tuple(self.members_per_customer.tolist()), tuple(day.number for day in days)
 
 
-def assign_log_day(day: OpenDay, journey: Journey, streams: RandomStreams) -> OpenDay:
+def assign_log_day(
+    day: OpenDay, log: RecordedArrivals | None, streams: RandomStreams, journey: Journey | None = None
+) -> OpenDay:
     """Choose at random which date of the arrival log a simulated day replays.
 
-    The recorded date has the same weekday as the simulated day, and is not one that the map closes.
+    The recorded date has the same weekday as the simulated day, and is not one that ``journey`` closes.
 
     All days of a week use the same random number, as do all options. If the log has no such date, the day is
     returned unchanged and has no arrivals.
     """
-    if (log := journey.arrivals.recorded) is None:
-        return day
-    matching_days = log.dates_like(day.date)
-    open_days = [each for each in matching_days if is_open(journey, log.dates[each])]
-    if not open_days:
+    if log is None or not (matching_days := log.dates_like(day.date)):
         return day
     week = np.array([day.number + _DAYS_PER_WEEK - day.date.weekday()])
     u = float(streams.uniforms("arrivals/recorded week", DrawId.of(week, 0, np.zeros_like(week)))[0])
     place, remainder = divmod(u * len(matching_days), 1)
+    chosen = matching_days[int(place)]
+    if journey is None or is_open(journey, log.dates[chosen]):
+        return day._replace(log_day=chosen)
     # Only a closed date is drawn again, so that options that close different dates share all other days.
-    if (chosen := matching_days[int(place)]) not in open_days:
-        chosen = open_days[int(remainder * len(open_days))]
-    return day._replace(log_day=chosen)
+    open_days = [each for each in matching_days if is_open(journey, log.dates[each])]
+    return day._replace(log_day=open_days[int(remainder * len(open_days))]) if open_days else day
 
 
 _DAYS_PER_WEEK = 7
