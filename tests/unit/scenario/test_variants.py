@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
@@ -54,7 +56,10 @@ def test_best_option_depends_on_variant_when_npvs_reverse(tmp_path):
         == "The best option depends on the variant: One more teller under cheap; Today under dear."
     )
     ranges = [cell for row in comparison.format_table().rows for cell in row if " to " in cell]
-    assert any("." not in cell for cell in ranges), "a rounded NPV has no decimals"
+    assert len(ranges) == 2
+    only_zero_decimals = [cell for cell in ranges if set(re.findall(r"\.(\d+)", cell)) == {"0"}]
+    assert only_zero_decimals == []
+    assert any("." not in cell for cell in ranges), "the case needs an NPV that is rounded to whole numbers"
 
 
 def choose(option, beaten="", tied="", *, is_decided=True):
