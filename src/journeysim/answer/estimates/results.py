@@ -340,7 +340,7 @@ def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, F
         .with_columns(place=place)
         .group_by(keys, maintain_order=True)
         .agg("place", "value")
-        .collect()
+        .collect(engine="in-memory")  # streaming takes longer to start than to group so few rows
     )
     if not by_metric.height:
         return {}

@@ -116,6 +116,7 @@ class Calendar:
             )
         self._bank_hours = {key: line for key, line in hours.lines.items() if not self._needs_bank_days(key)}
         self._terms: dict[str, list[str]] = {}
+        self._weekdays: dict[str, set[int]] = {}  # of the keys that name only days of the week
         self._match_cache: dict[tuple[str, date], bool] = {}
         self._bank_days: dict[date, bool] = {}
 
@@ -124,10 +125,14 @@ class Calendar:
 
         One matching term is enough. Unknown terms never match.
         """
+        if key in self._weekdays:
+            return day.weekday() in self._weekdays[key]
         matches = self._match_cache.get((key, day))
         if matches is None:
             if key not in self._terms:
                 self._terms[key] = parse_day_terms(key, self.names)
+                if all(is_weekday_term(term) and term not in self.names for term in self._terms[key]):
+                    self._weekdays[key] = parse_weekdays(key)
             matches = any(self._term_matches(term, day) for term in self._terms[key])
             self._match_cache[key, day] = matches
         return matches

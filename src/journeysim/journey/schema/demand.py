@@ -419,6 +419,8 @@ class Arrivals(StrictModel):
 
         The overall ``volume_factor`` is not included.
         """
+        if not self.day_of_week and not self.day_factor:
+            return 1
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
     def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
