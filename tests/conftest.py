@@ -36,14 +36,25 @@ gc.set_threshold(500_000)  # as the command line does
 
 # Pin each pytest-xdist worker, and the commands it starts, to one core. Otherwise its simulations would start
 # processes on cores that the other workers are using.
+_WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
 if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):
     _cores = sorted(os.sched_getaffinity(0))
-    os.sched_setaffinity(0, {_cores[int(os.environ["PYTEST_XDIST_WORKER"][2:]) % len(_cores)]})
+    os.sched_setaffinity(0, {_cores[_WORKER % len(_cores)]})
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector):
+    """Have every second worker import the files backwards, so that each compiles only half in a new clone."""
+    report = yield
+    if _WORKER % 2 and isinstance(collector, pytest.Directory):
+        report.result.reverse()
+    return report
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Mark `claims` tests as slow, so that `-m "not slow"` also skips them."""
+    items.sort(key=lambda item: item.path)  # all workers must list the same order
     for item in items:
         if item.get_closest_marker("claims"):
             item.add_marker(pytest.mark.slow)
