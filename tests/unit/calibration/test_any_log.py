@@ -28,7 +28,9 @@ MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.claims) for seed in range(101
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [*SEEDS, *MORE_SEEDS])
-def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path):
+def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path, request):
+    if seed in SEEDS:
+        request.getfixturevalue("quick_holdout")
     log, path = generate_log(seed), tmp_path / "map.yaml"
     log.rows.write_csv(tmp_path / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     try:

@@ -150,6 +150,7 @@ def test_shared_servers_add_a_warning_to_the_fit_and_the_answer(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_shared_servers_are_named_by_fit_validate_and_run(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     build_chats().write_csv("chats.csv")

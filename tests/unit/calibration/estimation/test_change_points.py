@@ -30,7 +30,7 @@ def generate_tickets(seed: int, days: int = 112) -> pl.DataFrame:
         for start, length in ((rng.integers(0, days), 5), (rng.integers(0, days), 14))
         for day in range(length)
     }
-    tables = []
+    arrived, needs, servers = [], [], []
     for day in (FIRST + timedelta(days=number) for number in range(days)):
         hours = (8, 8, 8, 8, 8, 3, 0)[day.weekday()]
         if hours == 0 or rng.random() < 0.02:
@@ -38,18 +38,17 @@ def generate_tickets(seed: int, days: int = 112) -> pl.DataFrame:
         came = rng.poisson(per_hour * hours * rng.lognormal(0, 0.1))
         there = [person for person in range(people) if (person, day) not in away] or [0]
         opens = datetime.combine(day, time(9))
-        tables.append(
-            pl.DataFrame(
-                {
-                    "date": np.full(came, np.datetime64(day)),
-                    "arrived": np.datetime64(opens) + (rng.uniform(0, hours, came) * 3600e6).astype("m8[us]"),
-                    "need": rng.choice(NEEDS, came, p=[0.5, 0.35, 0.15]),
-                    "server": [f"P{one}" for one in rng.choice(there, came)],
-                },
-                schema_overrides={"arrived": pl.Datetime("us")},
-            )
-        )
-    return pl.concat(tables).with_columns(served=pl.lit(value=True)).sort("arrived")
+        arrived.append(np.datetime64(opens) + (rng.uniform(0, hours, came) * 3600e6).astype("m8[us]"))
+        needs.append(rng.choice(len(NEEDS), came, p=[0.5, 0.35, 0.15]))
+        servers.append(rng.choice(there, came))
+    times = pl.Series(np.concatenate(arrived))
+    return pl.select(
+        date=times.dt.date(),
+        arrived=times,
+        need=pl.Series(NEEDS).gather(np.concatenate(needs)),
+        server="P" + pl.Series(np.concatenate(servers)).cast(pl.String),
+        served=True,
+    ).sort("arrived")
 
 
 def drop_from_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:

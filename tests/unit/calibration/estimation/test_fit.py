@@ -156,6 +156,7 @@ def test_weekday_gets_its_own_hours_only_if_significantly_different():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_staff_are_not_paid_during_a_midday_closure(tmp_path):
     log = tickets(10, 25, ((9, 2),)).filter(~pl.col("arrived").dt.hour().is_between(13, 14))
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
@@ -183,6 +184,7 @@ def test_very_short_services_are_fitted_separately_only_if_present():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_invalid_need_names_are_replaced_by_similar_valid_ones(tmp_path):
     log = tickets(6, 25, ROSTER)
     given = [
@@ -245,6 +247,7 @@ def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_needs_beyond_the_limit_are_pooled(tmp_path):
     rng = np.random.default_rng(1)
     log = tickets(10, 25, ((9, 2),))
@@ -287,6 +290,7 @@ def test_missing_segments_are_imputed_within_each_need():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_data_frame_is_fitted_without_an_output_file(log):
     """The map takes its name from the branch column."""
     days = log.filter(pl.col("arrived").dt.date() < pl.col("arrived").dt.date().min() + timedelta(days=8))

@@ -57,6 +57,7 @@ def test_repeated_renames_resolve_to_the_latest_name(branch):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_manual_edits_follow_renamed_needs(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     before, both = tmp_path / "before.csv", tmp_path / "both.csv"
@@ -80,6 +81,7 @@ def test_manual_edits_follow_renamed_needs(branch, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_renames_are_detected_without_the_earlier_records(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     for name, rows in (("before", ~is_new), ("now", is_new)):

@@ -730,6 +730,7 @@ def test_rows_after_the_until_date_are_ignored(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_fitted_map_has_no_warnings(tmp_path: Path) -> None:
     """Understaffing at noon gives no warning, because it reflects the records."""
     log = tickets(15, 40, [(9, 4), (12, 2), (14, 5)]).select("arrived", "started", "ended", "left", "server")

@@ -76,6 +76,7 @@ def test_exported_steps_respect_the_until_date(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_customers_with_an_appointment_are_counted(tmp_path):
     text = MAP.replace("{per_hour: 30}", "{per_hour: 30, appointments: {every: 1 h}}")
     made = maps_from_log([export_steps(text, 5, tmp_path / "steps.csv")], tmp_path / "back.yaml")
@@ -126,6 +127,7 @@ def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_records_too_short_for_return_visits_are_flagged(tmp_path):
     made = maps_from_log([export_steps(MAP, 4, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert "ASSUMED: no customers return after the records end" in made.usual_day.read_text()

@@ -19,6 +19,7 @@ CALLS = TICKETS.replace("取号时间,叫号时间,办结时间,窗口", "进线
 @pytest.mark.parametrize(
     ("log", "gave_up"), [(TICKETS, "弃号"), (CALLS, "排队中放弃")], ids=["tickets", "calls"]
 )
+@pytest.mark.usefixtures("quick_holdout")
 def test_chinese_maps_use_branch_or_call_centre_terms(tmp_path: Path, log: str, gave_up: str) -> None:
     assert log.count("窗口") + log.count("坐席") == 1
     (tmp_path / "log.csv").write_text(log, encoding="utf-8")

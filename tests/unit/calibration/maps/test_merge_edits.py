@@ -292,12 +292,13 @@ def test_copied_map_is_recognised_by_its_data_files(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("quick_holdout")
 def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     log, path = tickets(15, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     columns = ("arrived", "started", "ended", "left", "server")
     log.head(log.height * 2 // 3).select(columns).write_csv(tmp_path / "november.csv")
     log.tail(log.height // 3).select(columns).write_csv(tmp_path / "december.csv")
-    assert maps_from_log(tmp_path / "november.csv", path).renewal is None
+    assert maps_from_log(tmp_path / "november.csv", path, tested="what-ifs").renewal is None
     typed = path.read_text().replace("    serves:", "    cost_per_hour: 24    # the office\n    serves:")
     path.write_text(typed)
     both = [tmp_path / "november.csv", tmp_path / "december.csv"]
@@ -309,7 +310,7 @@ def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     assert f"previous map saved as: {made.before}" in output
     assert read_document(path).data["staff"]["people"]["cost_per_hour"] == 24
     (tmp_path / "branch-fitted.yaml").unlink()
-    made = maps_from_log(both, path)
+    made = maps_from_log(both, path, tested="what-ifs")
     assert made.before == tmp_path / "branch-before-1.yaml"
     assert made.renewal.kept == ["staff.people.cost_per_hour"]
 
@@ -327,7 +328,7 @@ def test_first_fit_uses_the_bank_wages(tmp_path):
 def test_concurrently_saved_map_is_not_overwritten(tmp_path, monkeypatch):
     log, path = tickets(10, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
-    maps_from_log(tmp_path / "log.csv", path)
+    maps_from_log(tmp_path / "log.csv", path, tested="what-ifs")
     saved = path.read_text().replace("assumed:", "currency: PLN\nassumed:")
 
     def while_somebody_saves(*texts, **of_bank):
@@ -336,7 +337,7 @@ def test_concurrently_saved_map_is_not_overwritten(tmp_path, monkeypatch):
 
     monkeypatch.setattr(branch_from_log, "merge_map", while_somebody_saves)
     with pytest.raises(InputError, match="someone else has just saved this map"):
-        maps_from_log(tmp_path / "log.csv", path)
+        maps_from_log(tmp_path / "log.csv", path, tested="what-ifs")
     assert path.read_text() == saved
 
 

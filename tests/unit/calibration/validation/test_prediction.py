@@ -33,7 +33,10 @@ def test_loaded_map_and_its_file_give_the_same_prediction(branch):
 
 
 @pytest.mark.slow
-def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
+@pytest.mark.usefixtures("quick_holdout")
+def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys, monkeypatch):
+    for name in ("plot_backtest", "save_figure"):  # test_backtest.py checks the chart
+        monkeypatch.setattr(f"journeysim.report.{name}", lambda *_: None)
     log = tickets(40, 20, ((9, 3),)).select("date", "arrived", "started", "ended", "left", "server")
     later = pl.col("date") >= pl.date(2027, 3, 29)
     for name, rows in (("march", log.filter(~later)), ("april", log.filter(later))):
