@@ -54,6 +54,22 @@ def assert_visits_and_ratings_are_counted_once(metrics, timeline, days):
     assert rated.filter(IS_BAD).height == pytest.approx(rated.height * (1 - metrics["good_visits_fraction"]))
 
 
+def assert_enquiries_fall_within_a_wait_and_contacts_within_their_hours(data, timeline):
+    begun = timeline.drop_nulls("contact").unique(["case_id", "contact"], keep="first", maintain_order=True)
+    waits = timeline.filter(col("contact").is_null(), ~col("parallel"))
+    asked = begun.filter("parallel").select("case_id", "contact", at="start")
+    within = asked.join(waits, on="case_id").filter(
+        col("start") <= col("at"), (col("at") <= col("end")).fill_null(True)
+    )
+    assert within.select("case_id", "contact").n_unique() == asked.height
+    by_case = begun.sort("start").group_by("case_id").agg("contact")
+    assert all(numbers == list(range(1, len(numbers) + 1)) for numbers in by_case["contact"].to_list())
+    in_branch = begun.filter(~col("place").is_in(["form", "sign", "tracker"] if "channels" in data else []))
+    assert in_branch.select(
+        (col("start").dt.hour().is_between(9, 16) & (col("start").dt.weekday() <= 5)).all()
+    ).item()
+
+
 def select(metrics, scopes, metric):
     return {key[1]: value for key, value in metrics.items() if key[0] in scopes and key[2] == metric}
 
@@ -61,9 +77,11 @@ def select(metrics, scopes, metric):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_tables_and_metrics_are_one_record(seed):
-    metrics, cases, timeline = record_cases(make_journey(draw_case_map(seed)), DAYS)
+    data = draw_case_map(seed)
+    metrics, cases, timeline = record_cases(make_journey(data), DAYS)
     assert_intervals_cover_each_case(cases, timeline)
     assert_visits_and_ratings_are_counted_once(metrics, timeline, DAYS)
+    assert_enquiries_fall_within_a_wait_and_contacts_within_their_hours(data, timeline)
 
     def count_by_place(metric):
         by_place = select(metrics, ("need_step", "need_delay"), metric)
@@ -101,26 +119,6 @@ def test_tables_and_metrics_are_one_record(seed):
         )
     assert timeline["staff_min"].sum() == pytest.approx(DAYS * metrics["staff_min_per_day"])
     assert cases["enquiries"].sum() == pytest.approx(DAYS * metrics["status_enquiries_per_day"])
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", SEEDS)
-def test_enquiries_fall_within_a_wait_and_contacts_within_their_hours(seed):
-    data = draw_case_map(seed)
-    _, _, timeline = record_cases(make_journey(data), DAYS)
-    begun = timeline.drop_nulls("contact").unique(["case_id", "contact"], keep="first", maintain_order=True)
-    waits = timeline.filter(col("contact").is_null(), ~col("parallel"))
-    asked = begun.filter("parallel").select("case_id", "contact", at="start")
-    within = asked.join(waits, on="case_id").filter(
-        col("start") <= col("at"), (col("at") <= col("end")).fill_null(True)
-    )
-    assert within.select("case_id", "contact").n_unique() == asked.height
-    by_case = begun.sort("start").group_by("case_id").agg("contact")
-    assert all(numbers == list(range(1, len(numbers) + 1)) for numbers in by_case["contact"].to_list())
-    in_branch = begun.filter(~col("place").is_in(["form", "sign", "tracker"] if "channels" in data else []))
-    assert in_branch.select(
-        (col("start").dt.hour().is_between(9, 16) & (col("start").dt.weekday() <= 5)).all()
-    ).item()
 
 
 @pytest.mark.parametrize(

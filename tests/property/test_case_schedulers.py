@@ -5,6 +5,7 @@ import random
 
 import numpy as np
 import pytest
+from polars.testing import assert_frame_equal
 from tests.support.branch.days import changed, differences, make_journey
 from tests.support.case_maps import draw_case_map
 from tests.support.claims import MONDAY, claims, describe_days, work
@@ -62,7 +63,8 @@ def simulate(maps, engine):
 
 
 def describe_cases(batch):
-    return vars(batch.followed) | {"away": None}
+    cases = vars(batch.followed) | {"away": describe_days(batch.followed.away)}
+    return {key: value.tolist() if isinstance(value, np.ndarray) else value for key, value in cases.items()}
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -72,8 +74,7 @@ def test_schedulers_agree_while_the_map_changes(seed):
     assert any(day.steps for batch in compiled for day in batch.followed.away)
     for one, other in zip(compiled, reference, strict=True):
         assert differences(one.steps, other.steps) == []
-        assert describe_days(one.followed.away) == describe_days(other.followed.away)
-        np.testing.assert_equal(describe_cases(one), describe_cases(other))
+        assert describe_cases(one) == describe_cases(other)
 
 
 @pytest.mark.slow
@@ -91,12 +92,14 @@ def test_schedulers_agree_in_a_market_that_customers_leave(seed, monkeypatch):
 
     def project():
         projections = project_options(chosen, 0, seed=2, replication=0, target_wait_min=10, keep_steps=True)
-        return [(each.build_steps_table().rows(), compute_projection_metrics(each)) for each in projections]
+        return [(each.build_steps_table(), compute_projection_metrics(each)) for each in projections]
 
     compiled = project()
     # The SimPy engine would take minutes, so only the scheduler is replaced.
     monkeypatch.setattr("journeysim.branch.simulate.CaseTracker", lambda *a: CaseTracker(*a[:-1], False))
-    np.testing.assert_equal(compiled, project())
+    for (steps, metrics), (reference_steps, reference_metrics) in zip(compiled, project(), strict=True):
+        assert_frame_equal(steps, reference_steps, check_exact=True)
+        np.testing.assert_equal(metrics, reference_metrics)
 
 
 @pytest.mark.parametrize("engine", ENGINES)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import warnings
-from itertools import combinations
 
 import matplotlib.patches as patches
+import numpy as np
 import pytest
 from hypothesis import Phase, given, settings, strategies as st
 from matplotlib.backends.backend_agg import FigureCanvasAgg
@@ -93,13 +93,14 @@ def painted_clashes(content: DrawingContent) -> list[str]:
     outside = [
         text for text, box in texts if box.x0 < 0 or box.y0 < 0 or box.x1 > page.x1 or box.y1 > page.y1
     ]
-    both = [(a, b) for (a, one), (b, other) in combinations(texts, 2) if shares(one, other)]
-    return [*wider, *outside, *map(str, both), *(str(p) for p in combinations(boxes, 2) if shares(*p))]
+    both = [(texts[a][0], texts[b][0]) for a, b in find_overlapping_pairs([box for _, box in texts])]
+    both += [(boxes[a], boxes[b]) for a, b in find_overlapping_pairs(boxes)]
+    return [*wider, *outside, *map(str, both)]
 
 
-def shares(one, other) -> bool:
-    """Return whether two pixel boxes overlap by more than the tolerance."""
-    return (
-        min(one.x1, other.x1) - max(one.x0, other.x0) > BLUR
-        and min(one.y1, other.y1) - max(one.y0, other.y0) > BLUR
-    )
+def find_overlapping_pairs(boxes) -> np.ndarray:
+    """Return the indices of the pixel boxes that overlap by more than the tolerance, shape (pairs, 2)."""
+    x0, y0, x1, y1 = np.reshape([box.extents for box in boxes], (-1, 4)).T
+    width = np.minimum.outer(x1, x1) - np.maximum.outer(x0, x0)
+    height = np.minimum.outer(y1, y1) - np.maximum.outer(y0, y0)
+    return np.argwhere(np.triu((width > BLUR) & (height > BLUR), 1))

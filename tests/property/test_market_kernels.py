@@ -117,11 +117,9 @@ def test_reputation_stays_within_bounds(
 
 @pytest.mark.slow
 @settings(max_examples=40)
-@given(states(), exposures(), st.randoms(use_true_random=False))
-def test_exposure_order_does_not_affect_reputation(
-    state: State, heard: CombinedExposures, random: Any
-) -> None:
-    order = np.array(random.sample(range(heard.first_hand_count), heard.first_hand_count), dtype=np.int64)
+@given(states(), exposures(), st.integers(0, 10_000))
+def test_exposure_order_does_not_affect_reputation(state: State, heard: CombinedExposures, seed: int) -> None:
+    order = np.random.default_rng(seed).permutation(heard.first_hand_count)
     turned = CombinedExposures(
         heard.recipient[order],
         heard.bank[order],

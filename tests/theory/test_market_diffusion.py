@@ -16,15 +16,24 @@ from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import small_world
 
 
+@pytest.fixture(scope="module")
+def regular_graphs():
+    return [random_regular(60_000, 10, RandomStreams(13, replication)) for replication in range(6)]
+
+
+@pytest.fixture(scope="module")
+def poisson_graphs():
+    return [random_ties(20_000, 8, RandomStreams(14, replication)) for replication in range(12)]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("probability", "expected"), [(0.05, 1.909), (0.1, 11.0)])
-def test_independent_cascade_on_a_random_10_regular_graph(probability, expected):
+def test_independent_cascade_on_a_random_10_regular_graph(regular_graphs, probability, expected):
     """The mean cascade size is 1 + d p / (1 - p (d - 1))."""
     assert mean_cascade_size(10, probability) == pytest.approx(expected, abs=5e-4)
-    people, replications = 60_000, 6
+    people, replications = regular_graphs[0].people, len(regular_graphs)
     means = []
-    for replication in range(replications):
-        network = random_regular(people, 10, RandomStreams(13, replication))
+    for replication, network in enumerate(regular_graphs):
         means.append(
             cascade_sizes(
                 network, np.arange(0, people, 4), probability, RandomStreams(13, replication)
@@ -44,13 +53,12 @@ def test_supercritical_cascades_have_infinite_mean_size():
 @pytest.mark.parametrize(
     ("reproduction", "share"), [(1.2, 0.3137), (1.5, 0.5828), (2.0, 0.7968), (3.0, 0.9405)]
 )
-def test_final_size_on_poisson_graphs(reproduction, share):
+def test_final_size_on_poisson_graphs(poisson_graphs, reproduction, share):
     """S = 1 - exp(-R0 S) gives both the size and the probability of a large cascade."""
     assert final_size(reproduction) == pytest.approx(share, abs=5e-5)
-    people, replications, ties = 20_000, 12, 8
+    people, replications, ties = poisson_graphs[0].people, len(poisson_graphs), 8
     sizes, starts = [], []
-    for replication in range(replications):
-        network = random_ties(people, ties, RandomStreams(14, replication))
+    for replication, network in enumerate(poisson_graphs):
         reached = (
             cascade_sizes(network, np.arange(10), reproduction / ties, RandomStreams(14, replication))
             / people

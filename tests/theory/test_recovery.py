@@ -129,7 +129,9 @@ def by_kind(counts):
 
 
 @pytest.mark.slow
-def test_pooled_intervals_have_nominal_coverage(tmp_path):
+def test_pooled_intervals_have_nominal_coverage(tmp_path, monkeypatch):
+    # The search for limitations is slow and affects no estimate.
+    monkeypatch.setattr("journeysim.calibration.estimation.fit.find_limitations", lambda _: {})
     found = count_coverage(6, tmp_path)
     assert len(found) > 150
     assert not find_bad_coverage(by_kind(found))

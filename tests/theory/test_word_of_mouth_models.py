@@ -49,7 +49,9 @@ def test_well_mixed_model_follows_an_s_curve():
 @pytest.mark.slow
 def test_clustering_slows_a_simple_contagion_and_helps_a_complex_one():
     """Centola & Macy (2007) and Centola (2010)."""
-    clustered, random = (centola("simple", network, 3)[:, 2] for network in ("clustered", "random"))
+    clustered, random = (
+        centola("simple", network, 3, months=3)[:, -1] for network in ("clustered", "random")
+    )
     assert clustered.max() + 0.2 < random.min()
     clustered, random = (centola("complex", network, 3)[:, -1] for network in ("clustered", "random"))
     assert clustered.min() > 3 * random.max()

@@ -7,7 +7,8 @@ from functools import cache
 import numpy as np
 from scipy.optimize import curve_fit
 
-from tests.support.market.small_town import simulate, town
+from journeysim.running.tasks import build_market_task
+from tests.support.market.small_town import town
 
 PEOPLE = 4000
 MONTHS = 36
@@ -19,7 +20,7 @@ QUIET = {
 }
 
 
-def reach_by_month(word_of_mouth, *, audience, retold, replications, network="none"):
+def reach_by_month(word_of_mouth, *, audience, retold, replications, network="none", months=MONTHS):
     """Return the cumulative share of people reached by the story, shape (replications, months).
 
     The story initially reaches 2% of the population.
@@ -28,17 +29,20 @@ def reach_by_month(word_of_mouth, *, audience, retold, replications, network="no
         replications=replications,
         settings={"set": QUIET | {"behaviour.word_of_mouth.told_bad": audience}},
         customers=round(0.35 * PEOPLE),
-        months=MONTHS,
+        months=months,
         warm_up_months=1,
         network=network,
         word_of_mouth=word_of_mouth,
         events={"Video": {"date": "2027-01-01", "story": "bad", "reach": PEOPLE // 50, "retold": retold}},
     )
-    stories = simulate(scenario).trace(range(replications)).stories
-    first = stories.group_by("replication", "recipient").min()
-    new = np.zeros((replications, MONTHS))
-    np.add.at(new, (first["replication"].to_numpy(), first["month"].to_numpy() - 1), 1)
-    return new.cumsum(axis=1) / PEOPLE
+    task, reach = build_market_task(scenario), np.zeros((replications, months))
+    for replication in range(replications):
+        (projection,) = task.project_again(replication, "stories")
+        first_heard = np.full(PEOPLE, months + 1)
+        for stories in projection.option_state.trace.stories:
+            np.minimum.at(first_heard, stories["recipient"], stories["month"])
+        reach[replication] = [np.mean(first_heard <= month) for month in range(1, months + 1)]
+    return reach
 
 
 def reed_frost(reproduction, seeds):
@@ -64,7 +68,7 @@ NETWORKS = {"clustered": 0.0, "random": 1.0}
 """Rewiring probabilities of a ring network of degree 16."""
 
 
-def centola(contagion, network, replications):
+def centola(contagion, network, replications, months=MONTHS):
     """Return the monthly reach when each convinced person tells about 12 of their 16 contacts."""
     return reach_by_month(
         CONTAGIONS[contagion],
@@ -72,6 +76,7 @@ def centola(contagion, network, replications):
         retold=1,
         replications=replications,
         network={"small_world": {"ties": 16, "rewire": NETWORKS[network]}},
+        months=months,
     )
 
 

@@ -7,6 +7,7 @@ import pytest
 
 import journeysim
 from journeysim.branch import ENGINES
+from journeysim.branch.cases import same_day
 from journeysim.errors import RouteError
 
 DONE = [{"to": "leave", "outcome": "done"}]
@@ -117,8 +118,10 @@ class BackToTheLetter(journeysim.OwnRules):
     ],
     ids=["app", "file"],
 )
-def test_a_loop_of_contacts_must_take_time(changes, keys):
-    with pytest.raises(RouteError, match="1000 contacts at the same moment, ending at desk"):
+def test_a_loop_of_contacts_must_take_time(changes, keys, monkeypatch):
+    assert same_day.MAX_STEPS == 1000
+    monkeypatch.setattr(same_day, "MAX_STEPS", 200)  # the time to reach the limit grows with its square
+    with pytest.raises(RouteError, match="200 contacts at the same moment, ending at desk"):
         simulate(AFTER_A_DELAY | changes, BackToTheLetter(0), **keys)
     steps = simulate(AFTER_A_DELAY | changes, BackToTheLetter(30), **keys)
     assert steps.filter(touchpoint="desk")["joined_min"].min() >= 12 * 60

@@ -58,7 +58,11 @@ GIVEN: dict[str, tuple[dict[str, Any], Any]] = {
 def test_service_times_match_scipy_quantiles(given: dict[str, Any], theirs: Any) -> None:
     numbers, minutes = drawn(given)
     # The tolerance is half a tick. A tick is about a millionth of a minute.
-    assert minutes == pytest.approx(theirs.ppf(numbers), rel=1e-9, abs=0.51 / TICKS_PER_MINUTE)
+    expected = theirs.ppf(numbers)
+    np.testing.assert_array_less(
+        abs(minutes - expected), np.maximum(1e-9 * expected, 0.51 / TICKS_PER_MINUTE)
+    )
+    assert np.isfinite(minutes).all()
     assert Distribution.model_validate(given).mean_min() == pytest.approx(theirs.mean())
 
 

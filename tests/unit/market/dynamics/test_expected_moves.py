@@ -138,6 +138,15 @@ def simulate(name, seed):
     return warm_up(name if market or rules else "staff", seed).project(build_options(name))
 
 
+@cache
+def simulate_plain_cases(seed):
+    """Return the baseline and the option of each case that has no market or rules of its own."""
+    names = [name for name, (_, market, rules) in CASES.items() if not (market or rules)]
+    options = [build_options("staff")[0], *(build_options(name)[1] for name in names)]
+    today, *others = warm_up("staff", seed).project(options)
+    return {name: (today, other) for name, other in zip(names, others, strict=True)}
+
+
 def reported_and_sampled(result):
     """Return customers at the end, lost, acquired and retained: as reported, and by counting people."""
     months, last = result.months, result.months[-1]
@@ -153,10 +162,9 @@ def reported_and_sampled(result):
 @pytest.mark.parametrize("name", list(CASES))
 def test_reported_counts_agree_with_sampled_counts(name):
     seeds = 16
+    results = (simulate_plain_cases(seed).get(name) or simulate(name, seed) for seed in range(seeds))
     # Shape (seeds, options, reported or sampled, counts).
-    counts = np.array(
-        [[reported_and_sampled(each) for each in simulate(name, seed)] for seed in range(seeds)]
-    )
+    counts = np.array([[reported_and_sampled(each) for each in pair] for pair in results])
     effect = counts[:, 1] - counts[:, 0]
     for values in (counts[:, 1], effect):
         error = values[:, 0] - values[:, 1]
@@ -179,7 +187,8 @@ def test_programme_costs_match_sampled_counts(name, monkeypatch):
     monkeypatch.setattr("journeysim.market.projection.month.mark_referred", count_rewards)
     paid, counted = [], []
     for seed in range(12):
-        _, result = simulate(name, seed)
+        # Rewards are counted during the simulation, so referrals cannot use a cached one.
+        _, result = simulate(name, seed) if name == "referral" else simulate_plain_cases(seed)[name]
         sampled = [month.sampled_flows for month in result.months]
         switched = np.array([month.by_reason[:, :, FIRST_VOLUNTARY:].sum() for month in sampled])
         people = {

@@ -1,7 +1,7 @@
 """The control of a retention programme takes over the baseline's people instead of simulating them again."""
 
 import pytest
-from numpy.testing import assert_equal
+from polars.testing import assert_frame_equal
 from tests.support.market.small_markets import make_scenario
 
 from journeysim import run
@@ -17,9 +17,9 @@ def test_a_mirrored_control_equals_a_simulated_one(monkeypatch, effect):
     monkeypatch.setattr(
         replication, "mirror_month", lambda *args: mirrored_months.append(args[2]) or mirror_month(*args)
     )
-    mirrored = run(scenario, replications=1, jobs=1).metrics
+    mirrored = run(scenario, replications=1, jobs=1, steps=False).metrics
     assert mirrored_months
     monkeypatch.setattr(replication, "_is_mirror", lambda *_: False)
     mirrored_months.clear()
-    assert_equal(run(scenario, replications=1, jobs=1).metrics.rows(), mirrored.rows())
+    assert_frame_equal(run(scenario, replications=1, jobs=1, steps=False).metrics, mirrored, check_exact=True)
     assert not mirrored_months

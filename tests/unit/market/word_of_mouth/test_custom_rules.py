@@ -129,9 +129,12 @@ def test_misspelt_rules_and_rules_without_a_market_are_rejected():
 @pytest.mark.slow
 def test_worker_processes_give_the_same_results():
     scenario, share = town(TWINS, replications=3), 0.4
-    for rules in (Sceptics(), with_rule("churn_hazard", lambda _: share)):
-        assert_frame_equal(
-            simulate(scenario, rules=rules, jobs=2).metrics,
-            simulate(scenario, rules=rules).metrics,
-            check_exact=True,
-        )
+
+    class Local(Sceptics):
+        """A class that workers cannot import, with a closure and a base class from the module."""
+
+        def churn_hazard(self, customers):
+            return super().churn_hazard(customers) + share
+
+    parallel, serial = (simulate(scenario, rules=Local(), jobs=jobs).metrics for jobs in (2, 1))
+    assert_frame_equal(parallel, serial, check_exact=True)
