@@ -35,11 +35,21 @@ PYTHON_SMALLER = {
     "docs/figures.md": (
         ('"market.customers=4000", "market.months=6"', '"market.customers=600"'),
         ("replications=10", "replications=2"),
+        ('"customers": 700', '"customers": 700, "months": 6, "warm_up_months": 1'),
     ),
     "docs/how-to/custom-rules.md": (('"customers": 12000', '"customers": 1200'),),
     python_guide.PAGE: python_guide.REPLACEMENTS,
 }
 """Replacements that make a page's Python examples faster to run."""
+
+TWO_ROSTER_ROUNDS = ("journeysim.roster.search._MAX_ROUNDS", 2)  # a first roster, and one improvement
+NO_LONG_HORIZON = ("journeysim.market.projection.long_horizon.needs_long_horizon", lambda *_: False)
+SHORTCUTS = {
+    "docs/figures.md": NO_LONG_HORIZON,
+    "docs/how-to/roster.md": TWO_ROSTER_ROUNDS,
+    "docs/zh/own-branch.md": TWO_ROSTER_ROUNDS,
+}
+"""Patches that skip work on results that a page does not quote."""
 
 BEFORE_A_RELEASE = {"docs/reference/cli.md", "docs/zh/roster.md"}
 """Pages whose examples take about a minute."""
@@ -59,7 +69,9 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
         if any(displayed(block) is None for block in found)
     ],
 )
-def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
+def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox, monkeypatch: pytest.MonkeyPatch) -> None:
+    if page in SHORTCUTS:
+        monkeypatch.setattr(*SHORTCUTS[page])
     names: dict[str, Any] = {"__name__": page}
     printed = ""
     with sandbox.entered(page):
@@ -223,4 +235,4 @@ def test_speed_up_replacements_still_match() -> None:
     for pattern, rules in SMALLER_FILES.items():
         text = "\n".join(path.read_text(encoding="utf-8") for path in ROOT.glob(pattern))
         assert [old for old, _ in rules if not re.search(old, text, re.MULTILINE)] == [], pattern
-    assert PAGES.keys() >= BEFORE_A_RELEASE
+    assert PAGES.keys() >= BEFORE_A_RELEASE | SHORTCUTS.keys()

@@ -91,6 +91,8 @@ def test_month_goes_as_the_guide_describes(
                 bank = Path(arguments[-1])
                 (bank / "records").mkdir(parents=True)
                 months["2027-03"].write_csv(bank / "records/tickets-2027-03.csv")
+            if arguments[0] in {"run", "optimise"} and (bank / "report.html").is_file():
+                arguments += ["--replications", "2"]  # the guide quotes nothing after the report
             done = journeysim(*arguments)
             assert done.returncode == 0, f"{block.place}: {line}\n{done.stderr}"
             printed = done.stdout

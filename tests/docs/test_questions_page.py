@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from itertools import groupby
 from pathlib import Path
 
 import pytest
@@ -23,23 +24,46 @@ def test_both_languages_have_the_same_questions() -> None:
     assert settings[0] == settings[1]
 
 
-@pytest.mark.slow
-@pytest.mark.usefixtures("without_long_horizon")
-@pytest.mark.parametrize("language", ["en", pytest.param("zh", marks=pytest.mark.claims)])
-def test_every_example_option_differs_from_the_baseline(language: str, tmp_path: Path) -> None:
+def count_months_needed(option: str) -> int:
+    """Return a length of run that covers an option's dates and lets its effect appear."""
+    if re.search(r"2027-(0[5-9]|1)|half_life", option):
+        return 12
+    return 6 if re.search(r"2027-|market\.|complaints", option) else 2
+
+
+def check_options_differ(text: str, language: str, months: int, tmp_path: Path) -> int:
+    """Add options to a new branch, check that each changes a result, and return how many were run."""
     folder = tmp_path / "my-branch"
     assert journeysim("new", str(folder), "--market", "--lang", language).returncode == 0
     what_if = folder / "what-if.yaml"
-    what_if.write_text(what_if.read_text(encoding="utf-8") + questions(language), encoding="utf-8")
+    what_if.write_text(what_if.read_text(encoding="utf-8") + text, encoding="utf-8")
     done = journeysim(
         *("run", str(what_if), "--json", "--jobs", "1", "--replications", "1"),
-        *("--set", "market.customers=600", "--runs-dir", str(tmp_path / "run")),
+        *("--set", "market.customers=600", "--set", f"market.months={months}"),
+        *("--runs-dir", str(tmp_path / "run")),
     )
     assert done.returncode == 0, done.stderr
     _, *options = json.loads(done.stdout)["options"]
-    assert len(options) > 30
     for option in options:
         differs = [
             name for name, metric in option["versus_baseline"].items() if metric and metric["difference"]
         ]
         assert differs, option["name"]
+    return len(options)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("without_long_horizon")
+def test_every_example_option_differs_from_the_baseline(tmp_path_factory: pytest.TempPathFactory) -> None:
+    options = re.split(r"^(?=  \w)", questions("en"), flags=re.MULTILINE)[1:]
+    assert len(options) > 30
+    for months, group in groupby(sorted(options, key=count_months_needed), count_months_needed):
+        texts = list(group)
+        folder = tmp_path_factory.mktemp("recipes")
+        assert check_options_differ("".join(texts), "en", months, folder) >= len(texts)
+
+
+@pytest.mark.claims
+@pytest.mark.usefixtures("without_long_horizon")
+def test_every_chinese_option_differs_from_the_baseline_over_a_year(tmp_path: Path) -> None:
+    assert check_options_differ(questions("zh"), "zh", 12, tmp_path) > 30
