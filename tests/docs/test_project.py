@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import tomllib
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -85,18 +86,19 @@ def test_names_in_contributing_exist() -> None:
     """Check every file, function and make target, and report the new location of moved names."""
     page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     package = ROOT / "src/journeysim"
-    there = {path: defined(path.read_text(encoding="utf-8")) for path in package.rglob("*.py")}
-    there |= {
-        path: set(re.findall(r"(\w+)\(", path.read_text(encoding="utf-8"))) for path in package.rglob("*.c")
-    }
+    sources = [*package.rglob("*.py"), *package.rglob("*.c")]
+
+    @cache
+    def read_names(file: Path) -> set[str]:
+        text = file.read_text(encoding="utf-8")
+        return set(re.findall(r"(\w+)\(", text)) if file.suffix == ".c" else defined(text)
+
     wrong = []
     named = re.findall(r"`([\w./-]+/[\w./-]*|\w+\.py)(?:::([\w.]+))?`", page)
     for path, name in named:
         file = next((folder / path for folder in (package, ROOT) if (folder / path).exists()), None)
-        if file is None or (
-            name and name not in (there.get(file) or defined(file.read_text(encoding="utf-8")))
-        ):
-            now = [str(other.relative_to(package)) for other, names in there.items() if name in names]
+        if file is None or (name and name not in read_names(file)):
+            now = [str(other.relative_to(package)) for other in sources if name in read_names(other)]
             wrong.append(f"{path}::{name} is now in {now}")
     assert not wrong, "\n".join(wrong)
     assert len(named) > 40

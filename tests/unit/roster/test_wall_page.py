@@ -141,7 +141,7 @@ def test_week_without_an_open_day_is_rejected(path):
 @pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "zh"])
 @pytest.mark.parametrize("people", [3, 14, 25])
-def test_roster_prints_on_one_sheet_for_any_headcount(path, chromium, people, language):
+def test_roster_prints_on_one_sheet_for_any_headcount(path, opened, people, language):
     names = [f"Alexandra Konstantinopoulou {number}" for number in range(people)]
     shift = {"people": names, "on": "every day", "break": "30 min", "between": "11:30-12:30"}
     changes = {"staff.tellers.people": dict.fromkeys(names, 40), "staff.tellers.shifts": {"a": shift}}
@@ -149,6 +149,5 @@ def test_roster_prints_on_one_sheet_for_any_headcount(path, chromium, people, la
         {**changes, "staff.advisers.shifts": {"a": {"people": 1, "on": "mon"}}}, ["staff.tellers.absent"]
     )
     page = write_weekly_roster(journey, MONDAY, path.with_name("wall.html"), language)
-    printed = path.with_name("wall.pdf")
-    chromium(page, "--no-pdf-header-footer", f"--print-to-pdf={printed}")
-    assert len(re.findall(rb"/Type\s*/Page[^s]", printed.read_bytes())) == 1
+    printed = opened(page.as_uri(), is_ours=False).pdf(prefer_css_page_size=True)
+    assert len(re.findall(rb"/Type\s*/Page[^s]", printed)) == 1
