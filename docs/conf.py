@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import importlib.metadata
 import re
 import sys
@@ -11,6 +12,7 @@ from typing import Any
 from sphinx.application import Sphinx
 
 sys.path.insert(0, str(Path(__file__).parent / "_extensions"))
+gc.set_threshold(500_000)  # frequent collections slow down the build
 
 project = "journeysim"
 author = "journeysim authors"

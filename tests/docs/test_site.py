@@ -15,8 +15,6 @@ from tests.conftest import ROOT
 pytestmark = pytest.mark.slow
 
 COMMAND = re.search(r"\$\(BIN\)/sphinx-build (.*)", (ROOT / "Makefile").read_text(encoding="utf-8"))
-SPHINX = "import gc, runpy; gc.set_threshold(500_000); runpy.run_module('sphinx', run_name='__main__')"
-"""``python -m sphinx`` with fewer garbage collections, which otherwise slow down the build."""
 
 
 class PageParser(HTMLParser):
@@ -54,8 +52,8 @@ def build(source: Path, folder: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [
             sys.executable,
-            "-c",
-            SPHINX,
+            "-m",
+            "sphinx",
             *options,
             str(folder / "doctrees"),
             str(source),
