@@ -65,8 +65,9 @@ NOT_SAID = {
 
 @lru_cache(maxsize=1)
 def nodes_in(source: str) -> list[ast.AST]:
-    """All parts of a program; several functions ask for those of one file in a row."""
-    return list(ast.walk(ast.parse(source)))
+    """The calls and assignments of a program; several functions ask for those of one file in a row."""
+    kinds = (ast.Call, ast.Assign, ast.AugAssign, ast.AnnAssign)
+    return [node for node in ast.walk(ast.parse(source)) if isinstance(node, kinds)]
 
 
 def marked_in(source: str) -> dict[str, tuple[str, ...]]:
@@ -88,9 +89,14 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
     return found
 
 
+@cache
+def read_translations(language: str) -> dict[str, str]:
+    return read_po_folder(SOURCE / "language" / language)
+
+
 def said_in(script: str) -> Iterator[str]:
     """Texts of the trainer's page in a script: sentences, and words that have a translation."""
-    known = read_po_folder(SOURCE / "language" / OTHERS[0])
+    known = read_translations(OTHERS[0])
     script = re.sub(r"^\s*//.*$", "", script, flags=re.MULTILINE)
     yield from re.findall(r'\btranslate\("([^"]+)"', script)
     for text in re.findall(r'"((?:[^"\\\n]|\\.)*)"', script):
@@ -175,7 +181,7 @@ def fields(sentence: str) -> Counter[str]:
 
 @pytest.mark.parametrize("language", OTHERS)
 def test_every_marked_sentence_has_its_translation_and_no_translation_is_left_over(language, english):
-    found = read_po_folder(SOURCE / "language" / language)
+    found = read_translations(language)
     missing = "\n".join(
         f'msgid "{one}"\nmsgstr ""\n' for one in english if is_said(one) and not found.get(one)
     )
