@@ -7,10 +7,13 @@ import os
 import platform
 import subprocess
 import sys
+from unittest import mock
 
 import pytest
 from tests.conftest import ROOT
 from tests.support.market.small_town import simulate, town
+
+from journeysim.market.projection import long_horizon
 
 OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.Calls": {"win_back": 0.3}}}
 
@@ -18,12 +21,14 @@ OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.C
 def compute_metrics():
     """Return the metrics of markets that use every calibration of the warm-up."""
     spread = {"set": {"behaviour.churn.heterogeneity": 2.5, "behaviour.churn.annual_rate": 0.16}}
-    scenarios = (
-        town(OPTIONS, settings=spread),
-        town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3}),
-        town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6),
-    )
-    return [value for scenario in scenarios for value in simulate(scenario).metrics["value"]]
+    runs = [simulate(town(OPTIONS, settings=spread))]
+    # The NPV adds 36 months after the same warm-up, so one market is enough for them.
+    with mock.patch.object(long_horizon, "needs_long_horizon", return_value=False):
+        runs += [
+            simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
+            simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),
+        ]
+    return [value for run in runs for value in run.metrics["value"]]
 
 
 @pytest.mark.slow

@@ -57,6 +57,11 @@ def details(folder):
     return show(folder, "--details")
 
 
+@pytest.fixture(scope="module")
+def run(folder):
+    return journeysim.open_run(folder)
+
+
 def show(folder, *flags):
     done = command("run", folder.name, *flags, folder=folder.parent)
     assert done.returncode == 0, done.stderr
@@ -157,11 +162,10 @@ def test_the_refused_are_less_satisfied_than_the_others(folder):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("form", ["csv", "parquet"])
-def test_every_listed_name_can_be_exported(folder, details, form, tmp_path):
+def test_every_listed_name_can_be_exported(run, details, form, tmp_path):
     names = list_names(details)
     assert {"steps-and-delays", "outcomes", "segments", "cases", "timeline"} <= set(names)
     assert "churn" not in names
-    run = journeysim.open_run(folder)
     for name in names:
         file = journeysim.report.export(run, form, tmp_path / name, table=name)
         written = pl.read_csv(file, infer_schema=False) if form == "csv" else pl.read_parquet(file)
@@ -181,8 +185,7 @@ def test_records_of_cases_are_previewed_and_exported_without_formulas(folder, na
 
 
 @pytest.mark.slow
-def test_the_workbook_has_sheets_by_step_outcome_and_segment(folder, tmp_path):
-    run = journeysim.open_run(folder)
+def test_the_workbook_has_sheets_by_step_outcome_and_segment(run, tmp_path):
     book = CalamineWorkbook.from_path(str(run.to_excel(tmp_path / "answer.xlsx")))
     for sheet, row, heading, key in (
         ("Steps and delays", "online: check", "Staff min per day", ("online: check", "staff_min_per_day")),
@@ -213,6 +216,7 @@ def test_a_table_that_cannot_be_printed_is_refused_with_a_hint(folder, flags, sa
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("short_warm_up")
 def test_variants_print_a_table_for_each_and_export_them_stacked(tmp_path):
     variants = "variants: {Busy: {set: {arrivals.volume_factor: 1.2}}, Usual: {}}\n"
     (tmp_path / "both.yaml").write_text(SCENARIO.replace("replications: 4", "replications: 2") + variants)
@@ -224,8 +228,8 @@ def test_variants_print_a_table_for_each_and_export_them_stacked(tmp_path):
 
 
 @pytest.mark.slow
-def test_json_has_the_results_by_step_and_delay(folder):
-    today = journeysim.open_run(folder).document["options"][0]
+def test_json_has_the_results_by_step_and_delay(run):
+    today = run.document["options"][0]
     assert today["by_need_step"]["online: form"]["duration_mean_min"]["mean"] == pytest.approx(10)
     assert "online: check -> collect" in today["by_need_delay"]
     assert "satisfied_cases_fraction" in today["by_outcome"]["refused"]

@@ -61,6 +61,7 @@ def test_scenario_with_a_market_shows_the_year_that_run_gives(tmp_path: Path) ->
     rest = """market: {customers: 300, months: 2, warm_up_months: 1}
 seed: 5
 replications: 20
+set: {hours: {mon: 09:00-12:00}}
 options:
   Now: {}
   Alone: {set: {staff.tellers.count: 1}}
