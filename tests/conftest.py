@@ -93,6 +93,15 @@ def short_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def quick_holdout(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Simulate a fit's holdout days at most twice, in tests that ignore the accuracy of the prediction."""
+    from journeysim.calibration.validation import prediction
+
+    choose_count = prediction.choose_replication_count
+    monkeypatch.setattr(prediction, "choose_replication_count", lambda visits: min(choose_count(visits), 2))
+
+
+@pytest.fixture
 def chromium(browser: str, tmp_path: Path) -> Callable[..., str]:
     """Return a function that opens a page in Chromium with a temporary profile and returns the output."""
 

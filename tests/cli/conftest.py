@@ -95,12 +95,6 @@ class Cli:
 
 
 @pytest.fixture
-def short_holdout(monkeypatch):
-    """Replay a fit's held-out days twice instead of up to 20 times, in tests that ignore the verdict."""
-    monkeypatch.setattr("journeysim.calibration.validation.prediction.choose_replication_count", lambda _: 2)
-
-
-@pytest.fixture
 def cli(tmp_path):
     command = Cli(tmp_path)
     command.write("map.yaml", MAP)
