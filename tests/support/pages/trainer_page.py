@@ -8,16 +8,48 @@ from typing import Any
 Open = Callable[..., Any]
 """A function that opens a page, waits until it is ready and collects console output in ``page.said``."""
 
+_MAKE_TRANSPARENT = """() => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync("@media screen { body { opacity: 0; } }");
+    document.adoptedStyleSheets.push(sheet);
+}"""
+
+# A frame that the previous frame requests is held back. Other frames respond to input, and are drawn at once.
+_LIMIT_FRAME_RATE = """() => {
+    if (!journeysim.lessons) return; // an animation's page cancels frames by their ids
+    const request = requestAnimationFrame, held = [];
+    let isDrawing = false;
+    window.requestAnimationFrame = (draw) => isDrawing ? held.push(draw) : request((now) => {
+        isDrawing = true;
+        try { draw(now); } finally { isDrawing = false; }
+    });
+    window.releaseFrames = () => held.splice(0).forEach((draw) => requestAnimationFrame(draw));
+    for (const type of ["keydown", "pointerdown", "pointermove"]) addEventListener(type, releaseFrames, true);
+    setInterval(releaseFrames, 250);
+}"""
+
+_WAIT_FOR_FRAMES = """async (count) => {
+    while (count--) {
+        window.releaseFrames?.();
+        await new Promise(requestAnimationFrame);
+    }
+}"""
+
 
 def ready(page: Any) -> None:
-    """Wait until the first lesson has loaded."""
-    page.wait_for_function("window.journeysim?.ready")
+    """Wait until the first lesson has loaded, and make the page cheap to display without a GPU.
+
+    The page is laid out, drawn and printed as usual, but a screenshot is blank. A lesson draws four frames a
+    second, as well as one after each input and those of `wait_for_frames`.
+    """
+    page.evaluate(_MAKE_TRANSPARENT)
+    page.evaluate(_LIMIT_FRAME_RATE)
     page.evaluate("journeysim.ready")
 
 
 def wait_for_frames(page: Any, count: int = 3) -> None:
     """Wait until the browser has drawn this many more frames, each of which advances a running playback."""
-    page.evaluate("async (count) => { while (count--) await new Promise(requestAnimationFrame); }", count)
+    page.evaluate(_WAIT_FOR_FRAMES, count)
 
 
 def piles(page: Any) -> Any:
