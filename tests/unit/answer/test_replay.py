@@ -21,7 +21,9 @@ TABLES = ("cases", "timeline", "stories", "network", "customers")
 
 @pytest.fixture(scope="module")
 def current():
-    return journeysim.run(journeysim.open_run(EARLIER).scenario, jobs=1, steps=False, progress=None)
+    """Return a new run of the earlier scenario, without the 36 months that only its NPV needs."""
+    with mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False):
+        return journeysim.run(journeysim.open_run(EARLIER).scenario, jobs=1, steps=False, progress=None)
 
 
 def scale(run, metric, factor):

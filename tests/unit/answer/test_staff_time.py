@@ -221,7 +221,10 @@ def compare_at_desk(changes, replications=4, **settings):
 
 
 WAIT = {"queues.counter.extra_wait": "15 min"}
-YEAR = {"market": {"customers": 1000, "months": 12, "warm_up_months": 2}}
+YEAR = {
+    "market": {"customers": 400, "months": 12, "warm_up_months": 2},
+    "set": {"hours": {"mon-tue": "09:00-17:00"}},
+}
 IMPATIENT = [{"to": "advice", "probability": 0.2, "after": "1 day", "patience": "1 day"}, DONE]
 
 

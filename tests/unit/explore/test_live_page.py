@@ -129,7 +129,8 @@ def test_what_if_is_cancelled_when_the_browser_disconnects(tmp_path, monkeypatch
     monkeypatch.setattr(ReplicationStore, "measure", measure_all_but_the_last)
     file = tmp_path / "map.yaml"
     file.write_text(TINY_MAP, encoding="utf-8")
-    with Explorer(file, replications=6, jobs=1) as explorer, serve(explorer) as server:
+    scenario = {"scenario": "Tiny", "journey": str(file), "market": {"customers": 380, "warm_up_months": 1}}
+    with Explorer(scenario, replications=6, jobs=1) as explorer, serve(explorer) as server:
         explorer.warm_up()
         connection = http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=60)
         connection.request("GET", "/explore/results?visits=10")

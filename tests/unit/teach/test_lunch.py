@@ -43,19 +43,11 @@ def _one_round(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.fixture(scope="module")
-def shipped(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def shipped(lunch_document, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Write the page of the shipped game and return its path."""
     path = tmp_path_factory.mktemp("game") / "game.html"
-    path.write_text(
-        LessonPage([load_lesson("who-eats-at-noon")]).build_document().render_html(), encoding="utf-8"
-    )
+    path.write_text(lunch_document.render_html(), encoding="utf-8")
     return path
-
-
-def opened_game(opened: Open, folder: Path, lesson: Lesson, **settings: Any) -> Any:
-    path = folder / "game.html"
-    path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
-    return opened(path.as_uri(), **settings)
 
 
 def planned(page: Any) -> Any:
@@ -107,9 +99,11 @@ def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_pat
 
 @pytest.mark.slow
 def test_one_day_is_played_without_a_contrasting_day(tmp_path: Path, opened: Open) -> None:
-    lesson = game(tmp_path, staff__tellers__count=3, arrivals__volume_factor=1.2)
-    assert find_two_days(lesson)[1] is None
-    page = opened_game(opened, tmp_path, lesson)
+    made = LessonPage([game(tmp_path, staff__tellers__count=3, arrivals__volume_factor=1.2)])
+    path = tmp_path / "game.html"
+    path.write_text(made.build_document().render_html(), encoding="utf-8")
+    assert len(made.lunch_games["game"].played_days) == 1
+    page = opened(path.as_uri())
     begin(page, 2)
     assert headline(page).startswith("Lunch times hardly matter here:")
     page.keyboard.press("PageDown")
@@ -127,13 +121,13 @@ def list_remaining_steps(page: Any) -> list[str]:
 
 
 @pytest.mark.slow
-def test_audience_roles_match_simulated_customers(shipped: Path, opened: Open) -> None:
+def test_audience_roles_match_simulated_customers(shipped: Path, lunch_game: LunchGame, opened: Open) -> None:
     page = opened(shipped.as_uri())
-    played, two = find_two_days(load_lesson("who-eats-at-noon"))
-    assert two is not None
+    two = lunch_game.played_days
+    assert len(two) == 2
     for people, plan in ((5, [1, 1, 1, 1]), (21, [0, 1, 2, 3]), (40, [1, 1, 2, 3])):
         page.evaluate("people => { journeysim.state.room.people = people; }", people)
-        number = played.plans.index("".join(str(plan.count(hour)) for hour in range(4)))
+        number = lunch_game.plans.index("".join(str(plan.count(hour)) for hour in range(4)))
         for day, (kind, place) in enumerate(zip(two, select_rounds(two, 1)[0], strict=True)):
             crowd = kind.crowds[place]
             room = page.evaluate("([plan, day]) => journeysim.room(plan, day)", [plan, day])
@@ -332,7 +326,7 @@ def test_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> None:
-    made = LessonPage([game(tmp_path), small_lesson()])
+    made = LessonPage([game(tmp_path, **THREE), small_lesson()])
     with PageServer(
         made.build_document(first_only=True).render_html(), lunch_games=made.lunch_games
     ) as server:
@@ -342,7 +336,7 @@ def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> Non
         assert page.evaluate("journeysim.lessons().length") == 1
         server.set_complete_page(made.build_document().render_html())
         page.wait_for_function("() => journeysim.lessons().length === 2")
-        assert planned(page)[0] == [[1, None, None, None]]
+        assert planned(page)[0] == [[1, None, None]]
         page.evaluate("journeysim.open(journeysim.lessons()[1].key)")
         assert step(page) == "ask"
         assert not page.said

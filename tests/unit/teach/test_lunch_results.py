@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from copy import deepcopy
 from datetime import timedelta
 from itertools import combinations
 from pathlib import Path
@@ -26,9 +27,9 @@ YEAR_LOSSES = {"0022": 0, "1012": 20, "1111": 96, "0301": 410, "0400": 530}
 
 
 @pytest.fixture(scope="module")
-def shipped(tmp_path_factory: pytest.TempPathFactory) -> str:
+def shipped(lunch_document, tmp_path_factory: pytest.TempPathFactory) -> str:
     """Return the URL of the shipped game with `YEAR_LOSSES`."""
-    document = LessonPage([load_lesson("who-eats-at-noon")]).build_document()
+    document = deepcopy(lunch_document)
     document.lessons[0]["game"]["lost"] = YEAR_LOSSES
     path = tmp_path_factory.mktemp("game") / "game.html"
     path.write_text(document.render_html(), encoding="utf-8")
@@ -93,11 +94,10 @@ def test_year_says_so_if_the_day_favoured_the_other_plan(shipped: str, opened: O
     assert headline == "One day can mislead. Over a year, the first plan keeps 46 more customers"
 
 
-def test_no_plan_beats_the_best_plan_of_the_year_on_the_days_played() -> None:
-    game = LunchGame(load_lesson("who-eats-at-noon"))
-    for first, _ in select_rounds(game.played_days, 3):
-        lost = game.played_days[0].crowds[first].abandoned.cumsum(axis=1)[:, 7:60]
-        assert (lost[game.plans.index(game.best_plan)] == lost.min(axis=0)).all()
+def test_no_plan_beats_the_best_plan_of_the_year_on_the_days_played(lunch_game: LunchGame) -> None:
+    for first, _ in select_rounds(lunch_game.played_days, 3):
+        lost = lunch_game.played_days[0].crowds[first].abandoned.cumsum(axis=1)[:, 7:60]
+        assert (lost[lunch_game.plans.index(lunch_game.best_plan)] == lost.min(axis=0)).all()
 
 
 def test_story_spreads_beyond_those_who_gave_up(shipped: str, opened: Open) -> None:

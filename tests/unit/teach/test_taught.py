@@ -84,7 +84,7 @@ def test_picture_shows_as_many_listeners_as_its_caption(opened: Open, tmp_path: 
 
 @pytest.mark.slow
 def test_story_lesson_year_isolates_word_of_mouth() -> None:
-    in_market = ("right: 2", "right: 2\nmarket: {customers: 500, months: 2}")
+    in_market = ("right: 2", "right: 2\nmarket: {customers: 500, months: 2, warm_up_months: 1}")
     about_stories = small_lesson(in_market, ('until: "09:40"', 'until: "09:40", pile: told_bad'))
     of_stories, of_waits = project_years([about_stories, small_lesson(in_market)])
     # Both sides use the changed branch, so its final customer count matches the other lesson's.

@@ -349,16 +349,16 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, mo
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("language", ["en", "zh"])
-def test_instructions_in_a_saved_search_answer_go_to_the_appendix(tmp_path, language):
+def test_instructions_in_a_saved_search_answer_go_to_the_appendix(tmp_path):
     scenario = journeysim.load_scenario("yanglaojin", replications=2)
     run = journeysim.run(scenario, out=tmp_path, jobs=1)
     save_answer(run, lambda: Recommendation(None, (for_a_year("The shifts cost less.", scenario),)))
-    with use_language(language):
-        page = build_first_page(journeysim.open_run(run.folder))
-    assert "The shifts cost less." in page.lead[0]
-    assert "day_factor" not in "".join(page.lead)
-    assert "day_factor" in str(page.remarks)
+    for language in ("en", "zh"):
+        with use_language(language):
+            page = build_first_page(journeysim.open_run(run.folder))
+        assert "The shifts cost less." in page.lead[0]
+        assert "day_factor" not in "".join(page.lead)
+        assert "day_factor" in str(page.remarks)
 
 
 @pytest.mark.slow
