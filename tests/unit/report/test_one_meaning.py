@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 
 import html5lib
@@ -55,6 +56,13 @@ LABELS = {
     "satisfied cases": "good_cases_fraction",
     "satisfied customers": "satisfied_fraction",
 }
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _in_empty_folder(tmp_path_factory):
+    """Keep the year that a lesson saves out of the project, and simulate it anew in each run."""
+    with contextlib.chdir(tmp_path_factory.mktemp("shop")):
+        yield
 
 
 def load(**changes):
