@@ -43,6 +43,7 @@ def ready(page: Any) -> None:
     second, as well as one after each input and those of `wait_for_frames`.
     """
     page.evaluate(_MAKE_TRANSPARENT)
+    page.wait_for_function("window.journeysim?.ready")
     page.evaluate(_LIMIT_FRAME_RATE)
     page.evaluate("journeysim.ready")
 
