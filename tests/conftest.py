@@ -8,10 +8,11 @@ import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
-from unittest import mock
 
 import pytest
 from hypothesis import settings
+
+from tests.support.shortcuts import shorten_holdout, skip_long_horizon
 
 pytest_plugins = ["tests.support.machine"]
 
@@ -74,8 +75,7 @@ def root() -> Path:
 
 
 def _skip_long_horizon() -> Iterator[None]:
-    """Skip the 36 months that events and programmes simulate for their NPV alone, in tests that ignore it."""
-    with mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False):
+    with skip_long_horizon():
         yield
 
 
@@ -93,12 +93,9 @@ def short_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def quick_holdout(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Simulate a fit's holdout days at most twice, in tests that ignore the accuracy of the prediction."""
-    from journeysim.calibration.validation import prediction
-
-    choose_count = prediction.choose_replication_count
-    monkeypatch.setattr(prediction, "choose_replication_count", lambda visits: min(choose_count(visits), 2))
+def quick_holdout() -> Iterator[None]:
+    with shorten_holdout():
+        yield
 
 
 @pytest.fixture

@@ -7,13 +7,11 @@ import os
 import platform
 import subprocess
 import sys
-from unittest import mock
 
 import pytest
 from tests.conftest import ROOT
 from tests.support.market.small_town import simulate, town
-
-from journeysim.market.projection import long_horizon
+from tests.support.shortcuts import skip_long_horizon
 
 OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.Calls": {"win_back": 0.3}}}
 
@@ -23,7 +21,7 @@ def compute_metrics():
     spread = {"set": {"behaviour.churn.heterogeneity": 2.5, "behaviour.churn.annual_rate": 0.16}}
     runs = [simulate(town(OPTIONS, settings=spread))]
     # The NPV adds 36 months after the same warm-up, so one market is enough for them.
-    with mock.patch.object(long_horizon, "needs_long_horizon", return_value=False):
+    with skip_long_horizon():
         runs += [
             simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
             simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),

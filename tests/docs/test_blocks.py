@@ -20,6 +20,7 @@ from tests.support.docs import python_guide
 from tests.support.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
 from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
+from tests.support.shortcuts import shorten_roster_search, skip_long_horizon
 
 from journeysim import examples
 from journeysim.errors import InputError
@@ -42,12 +43,10 @@ PYTHON_SMALLER = {
 }
 """Replacements that make a page's Python examples faster to run."""
 
-TWO_ROSTER_ROUNDS = ("journeysim.roster.search._MAX_ROUNDS", 2)  # a first roster, and one improvement
-NO_LONG_HORIZON = ("journeysim.market.projection.long_horizon.needs_long_horizon", lambda *_: False)
 SHORTCUTS = {
-    "docs/figures.md": NO_LONG_HORIZON,
-    "docs/how-to/roster.md": TWO_ROSTER_ROUNDS,
-    "docs/zh/own-branch.md": TWO_ROSTER_ROUNDS,
+    "docs/figures.md": skip_long_horizon,
+    "docs/how-to/roster.md": shorten_roster_search,
+    "docs/zh/own-branch.md": shorten_roster_search,
 }
 """Patches that skip work on results that a page does not quote."""
 
@@ -69,12 +68,11 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
         if any(displayed(block) is None for block in found)
     ],
 )
-def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox, monkeypatch: pytest.MonkeyPatch) -> None:
-    if page in SHORTCUTS:
-        monkeypatch.setattr(*SHORTCUTS[page])
+def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
+    shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
     names: dict[str, Any] = {"__name__": page}
     printed = ""
-    with sandbox.entered(page):
+    with sandbox.entered(page), shortcut():
         for block, following in zip_longest(PAGES[page], PAGES[page][1:]):
             if displayed(block):
                 continue

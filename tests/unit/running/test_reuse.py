@@ -14,7 +14,7 @@ import yaml
 from tests.support.commands import journeysim as command
 
 import journeysim
-from journeysim.market.projection import long_horizon, replication
+from journeysim.market.projection import replication
 from journeysim.market.projection.archive import read_archive, write_archive
 from journeysim.running import caches, earlier_results, option_keys, tasks
 
@@ -115,9 +115,9 @@ def assert_as_from_scratch(result, scenario, **settings):
 @pytest.mark.parametrize(
     "seed", [*range(6), *(pytest.param(n, marks=pytest.mark.claims) for n in range(6, 54))]
 )
-def test_random_pairs_of_scenarios(seed, tmp_path, monkeypatch):
+def test_random_pairs_of_scenarios(seed, tmp_path, request):
     if seed < 48:  # the 36 months of the NPV are slow
-        monkeypatch.setattr(long_horizon, "needs_long_horizon", lambda *_: False)
+        request.getfixturevalue("once_without_long_horizon")
     rng = random.Random(seed)
     market, keys = MARKETS[seed % len(MARKETS)], {"journey": rng.choice([JOURNEY, JOURNEY, CASES])}
     first, second, third = rng.sample(OPTIONS + ([] if market is None else MARKET_OPTIONS), 3)

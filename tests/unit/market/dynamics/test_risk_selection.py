@@ -6,12 +6,13 @@ import numpy as np
 import pytest
 from numpy.testing import assert_allclose
 from tests.support.market.small_markets import make_move_model, make_scenario, make_state
+from tests.support.shortcuts import shorten_settling
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.dynamics.risk_selection import RISK_FADING, add_losses, compute_due_losses
-from journeysim.market.projection import churn_calibration, month, records
+from journeysim.market.projection import month, records
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 
@@ -78,11 +79,11 @@ def assert_same_mean(corrected, uncorrected):
 
 
 @pytest.mark.slow
+@shorten_settling()
 def test_risk_correction_keeps_the_mean_and_reduces_the_noise(monkeypatch):
     def measure_retention(months):
         return months[-1]["retained"] / months[0]["customer_months"]
 
-    monkeypatch.setattr(churn_calibration, "_SETTLING_MONTHS", 6)  # the correction needs no steady state
     unequal = {"behaviour.churn.heterogeneity": 1.0}  # the correction matters where risks differ
     simulate = prepare_simulation(measure_retention, 12, range(16), unequal)
     corrected = simulate()
