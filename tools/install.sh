@@ -115,6 +115,18 @@ install_with_uv() {
         "$venv/bin/uv" pip install --python "$venv/bin/python" --no-deps --require-hashes -r "$lock"
 }
 
+# The C library needs no packages, so it compiles while they download. If that fails, the build hook
+# tries again and reports why.
+compile_library() {
+    "$venv/bin/python" -c 'import runpy
+build = runpy.run_path("src/journeysim/compiled/build.py")
+library = build["get_library_path"]()
+library.exists() or build["compile_library"](library)'
+}
+if [ "$lock" = requirements.lock ]; then
+    compile_library >/dev/null 2>&1 &
+fi
+
 echo "Installing the packages in $lock into $venv"
 install_with_uv >"$log" 2>&1 || install_with_pip
 
@@ -124,6 +136,7 @@ if [ "$lock" = requirements.lock ]; then
         $pip --require-hashes -r requirements-compiler.lock >"$log" 2>&1 || fail
     fi
     echo "Installing journeysim itself"
+    wait
     $pip --no-build-isolation --editable . >"$log" 2>&1 || fail
     # Do a small run now to compile the imported modules, so that the user's first run starts quickly.
     "$venv/bin/python" -m journeysim run journeys/classic-bank.yaml --replications 2 --runs-dir "$venv/first" >"$log" 2>&1 || true
