@@ -31,6 +31,7 @@ from journeysim.branch.sampling.absence import draw_outside_rosters
 from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import EngineStatus, StructArray, case_loop
+from journeysim.compiled.binding import iter_rows
 from journeysim.compiled.case_loop import CaseDayInputs, CaseResult, CaseVisits, WaitEvent
 from journeysim.identity_key import cache_by_identity
 from journeysim.journey import BUILT_IN_OUTCOMES
@@ -220,7 +221,7 @@ class CompiledScheduler(CaseScheduler):
         groups, all_steps = [*cases.groups.names, None], tuple(steps)
         legs = (
             (places[leg[0], leg[1], leg[2] == DELAY], *leg[2:-1], groups[leg[-1]])
-            for leg in leg_records.tolist()
+            for leg in iter_rows(leg_records)
         )
         masks = iter(reached_steps.view(f"V{len(steps)}").tolist())
         describe_reached = _make_reached_lookup(all_steps, plan.touchpoints)
@@ -235,7 +236,7 @@ class CompiledScheduler(CaseScheduler):
             origin,
             leg_count,
             *ending,
-        ) in records.tolist():
+        ) in iter_rows(records):
             if event == _BEGINS:
                 if path := self.earlier.get((case, contacts)):
                     before = frozenset(compress(path.touchpoints, path.reached.tolist()))
