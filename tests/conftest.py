@@ -30,7 +30,7 @@ settings.register_profile("same", derandomize=True, deadline=None, print_blob=Tr
 settings.register_profile("explore", derandomize=False, deadline=None, max_examples=1000)
 settings.load_profile("same")
 
-# Many tests simulate a scenario twice and compare. The tests of reuse switch it on, with their own cache.
+# Many tests simulate a scenario twice and compare. Others switch reuse on through `with_reuse`.
 os.environ["JOURNEYSIM_NO_REUSE"] = "1"
 
 gc.set_threshold(500_000)  # as the command line does
@@ -81,6 +81,17 @@ def _skip_long_horizon() -> Iterator[None]:
 
 without_long_horizon = pytest.fixture(_skip_long_horizon, scope="module", name="without_long_horizon")
 once_without_long_horizon = pytest.fixture(_skip_long_horizon, name="once_without_long_horizon")
+
+
+@pytest.fixture
+def with_reuse(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """Let a test's commands reuse each other's simulations, as a user's do, starting from empty caches."""
+    from journeysim.running import caches
+
+    monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
+    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
+    monkeypatch.setattr(caches, "_MIN_FREE_BYTES", 0)
+    monkeypatch.setattr(caches.MEMORY, "_entries", {})
 
 
 @pytest.fixture

@@ -147,10 +147,8 @@ def test_models_are_plotted_side_by_side():
 
 
 @pytest.mark.slow
-def test_the_cache_is_announced_once(tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr("journeysim.running.caches._MIN_FREE_BYTES", 0)
-    monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
-    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
+@pytest.mark.usefixtures("with_reuse")
+def test_the_cache_is_announced_once(tmp_path, capsys):
     for seed, market, is_told in ((1, None, False), (2, MARKET, True), (3, MARKET, False)):
         journeysim.run(MAP, market=market, seed=seed, out=tmp_path / "runs", **SMALL)
         assert (f"1,000 MB is kept in {tmp_path / 'cache'}" in capsys.readouterr().err) == is_told

@@ -68,6 +68,7 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
         if any(displayed(block) is None for block in found)
     ],
 )
+@pytest.mark.usefixtures("with_reuse")
 def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
     shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
     names: dict[str, Any] = {"__name__": page}

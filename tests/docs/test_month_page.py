@@ -66,6 +66,7 @@ def type_wages(bank: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("page", HEADS)
+@pytest.mark.usefixtures("with_reuse")
 def test_month_goes_as_the_guide_describes(
     page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

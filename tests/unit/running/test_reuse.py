@@ -65,13 +65,7 @@ MARKETS = [
     {"survey": {"new_customers_by_recommendation": 0.3, "new_customers_asked": 100}},
 ]
 
-
-@pytest.fixture(autouse=True)
-def _reuse(monkeypatch, tmp_path):
-    monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
-    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
-    monkeypatch.setattr(caches, "_MIN_FREE_BYTES", 0)
-    monkeypatch.setattr(caches.MEMORY, "_entries", {})
+pytestmark = pytest.mark.usefixtures("with_reuse")
 
 
 @pytest.fixture
