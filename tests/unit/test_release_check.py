@@ -23,7 +23,7 @@ def project(git, tmp_path, monkeypatch):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: {core})
     subprocess.run([git, "init", "--quiet"], check=True)
     Path(".gitignore").write_text("build/\n")
-    for folder in ("build", "tests", "bench/results"):
+    for folder in ("build", "tests", "bench/results", "tools/release"):
         Path(folder).mkdir(parents=True)
 
 
@@ -87,6 +87,19 @@ def test_results_hold_only_for_the_same_files(file, repeated):
     run()
     Path(file).write_text("two")
     assert run() == (0, repeated)
+
+
+def test_another_checkout_resumes_and_rebuilds_only_what_is_still_needed():
+    add_check("other", "true")
+    add_check("zip", "true")
+    add_check("wine", "cat build/mended", needs="zip")
+    assert run() == (1, ["other1", "zip1", "wine1"])
+    assert run() == (1, ["wine1"])
+    shutil.rmtree(checks.LOGS_FOLDER)
+    Path("build/mended").touch()
+    assert run() == (0, ["zip1", "wine1"])
+    shutil.rmtree(checks.LOGS_FOLDER)
+    assert run() == (0, [])
 
 
 def test_a_result_is_ignored_if_the_code_changes_meanwhile():

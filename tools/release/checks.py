@@ -1,8 +1,8 @@
 """Run the checks before a release unattended, and print a table of results and times.
 
 ``make release-check`` calls this, on Linux. Repeating the command resumes: a part that has passed is skipped
-for as long as the files that it depends on are unchanged. Results and logs are kept in build/release/.
-The exit code is 1 unless all selected checks have passed.
+for as long as the files that it depends on are unchanged. Results are kept in results.json beside this
+file, and logs in build/release/. The exit code is 1 unless all selected checks have passed.
 """
 
 from __future__ import annotations
@@ -20,36 +20,42 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools.release.runner import Part, Runner, format_table
+from tools.release.runner import RESULTS_FILE, Part, Runner, format_table
 
 Commands = dict[str, tuple[str, ...]]
 """The command of each part of a check, by the part's name."""
 
-RESULTS_FOLDER = Path("build/release")
+LOGS_FOLDER = Path("build/release")
 TESTS_PER_PART = 30
-_WRITTEN_BY_CHECKS = ("bench/results/", "docs/explanation/speed.md", "docs/pictures/speed.svg")
+_WRITTEN_BY_CHECKS = (
+    str(RESULTS_FILE),
+    "bench/results/",
+    "docs/explanation/speed.md",
+    "docs/pictures/speed.svg",
+)
 _READ_ONLY_BY_TESTS = ("tests/", "docs/", "notebooks/", "CHANGELOG.md", "CONTRIBUTING.md")
-_PYTEST = (sys.executable, "-m", "pytest", "-q", "-m", "claims")
+_PYTHON = os.path.relpath(sys.executable)  # the same in every checkout
+_PYTEST = (_PYTHON, "-m", "pytest", "-q", "-m", "claims")
 
 
 @dataclass(frozen=True)
 class Check:
     """One row of the table."""
 
-    list_commands: Callable[[Path], Commands]  # takes the folder of its results
+    list_commands: Callable[[Path], Commands]  # takes the folder of its logs
     runs_tests: bool = False
     needs: str = ""  # see `Part`
     is_alone: bool = False
 
     def find_folder(self) -> Path:
-        """Return the folder for results, named after Python's version and the files that the check reads."""
+        """Return the folder for logs, named after Python's version and the files that the check reads."""
         ignored = _WRITTEN_BY_CHECKS if self.runs_tests else _WRITTEN_BY_CHECKS + _READ_ONLY_BY_TESTS
         command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
         digest = hashlib.sha256(sys.version.encode())
         for name in sorted(subprocess.check_output(command, text=True).split("\0")):
             if not name.startswith(ignored) and Path(name).is_file():
                 digest.update(name.encode() + hashlib.sha256(Path(name).read_bytes()).digest())
-        return RESULTS_FOLDER / digest.hexdigest()[:12]
+        return LOGS_FOLDER / digest.hexdigest()[:12]
 
 
 def split_claims(*selection: str) -> Commands:
@@ -71,7 +77,7 @@ def split_claims(*selection: str) -> Commands:
 
 def split_answers(folder: Path) -> Commands:
     """Return a part for each shipped scenario, which resumes from the runs that the same code has saved."""
-    command = (sys.executable, "tools/answers.py", "--runs", str(folder / "runs"))
+    command = (_PYTHON, "tools/answers.py", "--runs", str(folder / "runs"))
     return {path.stem: (*command, path.stem) for path in sorted(Path("scenarios").glob("*.yaml"))}
 
 
@@ -82,7 +88,7 @@ def _in_one_part(*command: str) -> Callable[[Path], Commands]:
 CHECKS = {
     "speed": Check(_in_one_part("make", "bench", "ARGS=--no-release"), is_alone=True),
     # This half of the benchmark runs both versions on the same core at once, so other work does not bias it.
-    "precision": Check(_in_one_part(sys.executable, "-m", "bench.precision")),
+    "precision": Check(_in_one_part(_PYTHON, "-m", "bench.precision")),
     "lowest": Check(_in_one_part("make", "test-lowest")),
     "wheels": Check(_in_one_part("make", "wheels")),
     "windows": Check(_in_one_part("make", "windows"), needs="wheels"),
@@ -117,8 +123,8 @@ def _is_current(part: Part) -> bool:
 @contextmanager
 def hold_lock() -> Iterator[None]:
     """Exit if the checks are running already, because both would build in the same folders."""
-    RESULTS_FOLDER.mkdir(parents=True, exist_ok=True)
-    with (RESULTS_FOLDER / "lock").open("w") as file:
+    LOGS_FOLDER.mkdir(parents=True, exist_ok=True)
+    with (LOGS_FOLDER / "lock").open("w") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:

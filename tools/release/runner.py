@@ -17,6 +17,8 @@ from pathlib import Path
 
 from journeysim.files import write_json
 
+RESULTS_FILE = Path("tools/release/results.json")
+"""The latest result of each part. It is committed, so that another checkout can resume."""
 TIME_LIMIT_S = 2 * 3600
 """A part that takes longer is assumed to hang, and fails."""
 _GRACE_S = 10
@@ -31,6 +33,18 @@ class Result:
 
     passed: bool
     seconds: float
+    code: str  # identifies the command and the files that it ran on
+
+
+def read_results() -> dict[str, Result]:
+    """Return the saved results by the titles of their parts."""
+    saved = json.loads(RESULTS_FILE.read_bytes()) if RESULTS_FILE.exists() else {}
+    return {title: Result(**result) for title, result in saved.items()}
+
+
+def save_results(results: dict[str, Result]) -> None:
+    """Replace the saved results."""
+    write_json(RESULTS_FILE, {title: asdict(results[title]) for title in sorted(results)})
 
 
 @dataclass(frozen=True)
@@ -40,20 +54,29 @@ class Part:
     check: str
     name: str
     command: tuple[str, ...]
-    folder: Path  # for the log and the result; each version of the code has its own
-    needs: str = ""  # a check that must pass first
+    folder: Path  # for the log; each version of the code has its own
+    needs: str = ""  # a check that builds what this one tests
     is_alone: bool = False  # whether it measures speed, and so needs all cores to itself
+
+    @property
+    def title(self) -> str:
+        """The names of the check and of the part."""
+        return f"{self.check} {self.name}".strip()
+
+    @property
+    def code(self) -> str:
+        """A digest of the command and of the version of the code."""
+        return hashlib.sha256(shlex.join([self.folder.name, *self.command]).encode()).hexdigest()[:12]
 
     @property
     def log(self) -> Path:
         """The file with the command's output."""
-        digest = hashlib.sha256(shlex.join(self.command).encode()).hexdigest()[:6]
-        return self.folder / (re.sub(r"\W+", "-", f"{self.check} {self.name} {digest}") + ".log")
+        return self.folder / (re.sub(r"\W+", "-", self.title) + ".log")
 
     def read_result(self) -> Result | None:
-        """Return the saved result, if there is one."""
-        file = self.log.with_suffix(".json")
-        return Result(**json.loads(file.read_bytes())) if file.exists() else None
+        """Return the saved result, if there is one for this version of the code."""
+        result = read_results().get(self.title)
+        return result if result and result.code == self.code else None
 
     def has_passed(self) -> bool:
         """Return whether the saved result is a success."""
@@ -87,6 +110,7 @@ class Runner:
 
     def run(self) -> None:
         """Run all parts that can run, in order, and carry on after failures."""
+        self._forget_missing_builds()
         unfinished = [part for part in self.parts if not part.has_passed()]
         # Failures are repeated last, so that they cannot use up every sitting.
         waiting = sorted(unfinished, key=lambda part: part.read_result() is not None)
@@ -98,6 +122,12 @@ class Runner:
         finally:
             for job in self._jobs:
                 job.stop()
+
+    def _forget_missing_builds(self) -> None:
+        """Repeat the checks that ran in another checkout, if what they built there is still needed."""
+        needed = {part.needs for part in self.parts if not part.has_passed()}
+        missing = {part.title for part in self.parts if part.check in needed and not part.log.exists()}
+        save_results({title: result for title, result in read_results().items() if title not in missing})
 
     def _start_ready_parts(self, waiting: list[Part]) -> None:
         for part in list(waiting):
@@ -111,7 +141,7 @@ class Runner:
                 self._start(part, free if part.is_alone else free[:1])
 
     def _start(self, part: Part, cores: Collection[int]) -> None:
-        print(f"started  {part.check} {part.name}", flush=True)
+        print(f"started  {part.title}", flush=True)
         part.folder.mkdir(parents=True, exist_ok=True)
         environment = {name: value for name, value in os.environ.items() if name not in _MAKE_VARIABLES}
         with part.log.open("wb") as log:
@@ -138,11 +168,11 @@ class Runner:
     def _record(self, job: _Job) -> None:
         part, seconds = job.part, time.monotonic() - job.began
         if not self.is_current(part):
-            print(f"ignored  {part.check} {part.name} (the code has changed)", flush=True)
+            print(f"ignored  {part.title} (the code has changed)", flush=True)
             return
         passed = job.process.returncode == 0 and seconds <= TIME_LIMIT_S
-        write_json(part.log.with_suffix(".json"), asdict(Result(passed, seconds)))
-        print(f"{'passed' if passed else 'FAILED'}   {part.check} {part.name}", flush=True)
+        save_results(read_results() | {part.title: Result(passed, round(seconds), part.code)})
+        print(f"{'passed' if passed else 'FAILED'}   {part.title}", flush=True)
 
 
 def format_table(parts: Sequence[Part]) -> str:
