@@ -383,9 +383,13 @@ def _add_busy_times(services: pl.DataFrame) -> pl.DataFrame:
     need. Wrap-up is the recorded time or a brief gap before the next service. It counts as busy time because
     a map models wrap-up separately from staffing.
     """
-    next_s = (pl.col("started").shift(-1) - pl.col("started")).dt.total_milliseconds() / 1000
-    next_s = next_s.over("date", "server", order_by="started")
-    mean_s = pl.col("service_s").mean().over("need")
+    between_starts_s = (pl.col("started").shift(-1) - pl.col("started")).dt.total_milliseconds() / 1000
+    # As expressions, these windows would be computed again at each use.
+    windows = services.select(
+        next_s=between_starts_s.over("date", "server", order_by="started"),
+        mean_s=pl.col("service_s").mean().over("need"),
+    )
+    next_s, mean_s = pl.lit(windows["next_s"]), pl.lit(windows["mean_s"])
     until_next = pl.when(next_s <= mean_s + MAX_IDLE_GAP_S).then(next_s).otherwise(mean_s)
     kept_s = pl.col("kept_s") if "kept_s" in services.columns else 0.0
     served_s = pl.coalesce("service_s", until_next, 0.0) + kept_s
