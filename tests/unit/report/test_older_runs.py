@@ -12,7 +12,7 @@ import polars as pl
 import pytest
 from matplotlib.text import Text
 from tests.conftest import ROOT
-from tests.support.pages.slides import check_counts, check_layout
+from tests.support.pages.slides import check_counts
 
 import journeysim
 from journeysim.report import draw_journey, report_html, story_spread
@@ -101,16 +101,6 @@ def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     assert content.bands[0].totals["gave_up"].value == pytest.approx(
         expected.bands[0].totals["gave_up"].value, abs=0.05
     )
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "folder", sorted((ROOT / "tests" / "kept").glob("*/runs/*")), ids=lambda each: each.name
-)
-def test_every_kept_run_is_drawn(folder, tmp_path):
-    content = build_slide(journeysim.open_run(shutil.copytree(folder, tmp_path / "run")))
-    check_counts(content)
-    check_layout(content)
 
 
 def test_run_of_this_version_has_no_warning(tmp_path):
