@@ -9,10 +9,13 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from tests.conftest import ROOT
 from tests.support.commands import signals_restored
 from tools.release import checks, runner
 
 pytestmark = pytest.mark.skipif(not shutil.which("taskset"), reason="releases are checked on Linux")
+
+SHIPPED_CHECKS = checks.CHECKS
 
 
 @pytest.fixture(autouse=True)
@@ -23,7 +26,7 @@ def project(git, tmp_path, monkeypatch):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: {core})
     subprocess.run([git, "init", "--quiet"], check=True)
     Path(".gitignore").write_text("build/\n")
-    for folder in ("build", "tests", "bench/results", "tools/release"):
+    for folder in ("build", "src", "tests", "bench/results", "tools/release"):
         Path(folder).mkdir(parents=True)
 
 
@@ -78,15 +81,26 @@ def test_an_interrupted_check_resumes_with_the_unfinished_part(monkeypatch):
 
 @pytest.mark.parametrize(
     ("file", "repeated"),
-    [("code.py", ["zip1", "claims1"]), ("tests/test.py", ["claims1"]), ("bench/results/today.json", [])],
+    [
+        ("src/code.py", ["speed1", "zip1", "claims1"]),
+        ("bench/code.py", ["speed1", "claims1"]),
+        ("tests/test.py", ["claims1"]),
+        ("bench/results/today.json", []),
+    ],
 )
 def test_results_hold_only_for_the_same_files(file, repeated):
-    add_check("zip", "true")
-    add_check("claims", "true", runs_tests=True)
+    add_check("speed", "true", reads=("bench/",))
+    add_check("zip", "true", reads=())
+    add_check("claims", "true")
     Path(file).write_text("one")
     run()
     Path(file).write_text("two")
     assert run() == (0, repeated)
+
+
+def test_each_path_that_a_check_reads_exists():
+    named = {path for check in SHIPPED_CHECKS.values() for path in checks._PRODUCT + check.reads}
+    assert [path for path in named if not any(ROOT.glob(path.rstrip("/") + "*"))] == []
 
 
 def test_another_checkout_resumes_and_rebuilds_only_what_is_still_needed():

@@ -33,7 +33,13 @@ _WRITTEN_BY_CHECKS = (
     "docs/explanation/speed.md",
     "docs/pictures/speed.svg",
 )
-_READ_ONLY_BY_TESTS = ("tests/", "docs/", "notebooks/", "CHANGELOG.md", "CONTRIBUTING.md")
+_PRODUCT = (
+    *("src/", "journeys/", "scenarios/", "lessons/"),
+    *("pyproject.toml", "hatch_build.py", "requirements", "Makefile", "tools/install.sh"),
+)
+"""The beginnings of the paths that every check reads."""
+_WINDOWS = ("tools/windows/", "tools/one-desk.yaml", "LICENSE")
+_PAIRS = ("tests/combinations/", "tests/support/", "tests/conftest.py", "docs/reference/limits.md")
 _PYTHON = os.path.relpath(sys.executable)  # the same in every checkout
 _PYTEST = (_PYTHON, "-m", "pytest", "-q", "-m", "claims")
 
@@ -43,17 +49,17 @@ class Check:
     """One row of the table."""
 
     list_commands: Callable[[Path], Commands]  # takes the folder of its logs
-    runs_tests: bool = False
+    reads: tuple[str, ...] = ("",)  # the beginnings of the paths that it reads besides the product's
     needs: str = ""  # see `Part`
     is_alone: bool = False
 
     def find_folder(self) -> Path:
         """Return the folder for logs, named after Python's version and the files that the check reads."""
-        ignored = _WRITTEN_BY_CHECKS if self.runs_tests else _WRITTEN_BY_CHECKS + _READ_ONLY_BY_TESTS
         command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
         digest = hashlib.sha256(sys.version.encode())
         for name in sorted(subprocess.check_output(command, text=True).split("\0")):
-            if not name.startswith(ignored) and Path(name).is_file():
+            is_read = name.startswith(_PRODUCT + self.reads) and not name.startswith(_WRITTEN_BY_CHECKS)
+            if is_read and Path(name).is_file():
                 digest.update(name.encode() + hashlib.sha256(Path(name).read_bytes()).digest())
         return LOGS_FOLDER / digest.hexdigest()[:12]
 
@@ -86,17 +92,17 @@ def _in_one_part(*command: str) -> Callable[[Path], Commands]:
 
 
 CHECKS = {
-    "speed": Check(_in_one_part("make", "bench", "ARGS=--no-release"), is_alone=True),
+    "speed": Check(_in_one_part("make", "bench", "ARGS=--no-release"), ("bench/",), is_alone=True),
     # This half of the benchmark runs both versions on the same core at once, so other work does not bias it.
-    "precision": Check(_in_one_part(_PYTHON, "-m", "bench.precision")),
-    "lowest": Check(_in_one_part("make", "test-lowest")),
-    "wheels": Check(_in_one_part("make", "wheels")),
-    "windows": Check(_in_one_part("make", "windows"), needs="wheels"),
-    "wine": Check(_in_one_part("make", "test-windows"), needs="windows"),
-    "fresh": Check(_in_one_part("make", "test-fresh"), runs_tests=True),
-    "claims": Check(lambda _: split_claims("--ignore", "tests/combinations"), runs_tests=True),
-    "pairs": Check(lambda _: split_claims("tests/combinations"), runs_tests=True),
-    "answers": Check(split_answers),
+    "precision": Check(_in_one_part(_PYTHON, "-m", "bench.precision"), ("bench/",)),
+    "lowest": Check(_in_one_part("make", "test-lowest"), ("tools/lowest.py", "tools/one-desk.yaml")),
+    "wheels": Check(_in_one_part("make", "wheels"), ("README.md", "LICENSE")),
+    "windows": Check(_in_one_part("make", "windows"), _WINDOWS, needs="wheels"),
+    "wine": Check(_in_one_part("make", "test-windows"), _WINDOWS, needs="windows"),
+    "fresh": Check(_in_one_part("make", "test-fresh")),
+    "claims": Check(lambda _: split_claims("--ignore", "tests/combinations")),
+    "pairs": Check(lambda _: split_claims("tests/combinations"), _PAIRS),
+    "answers": Check(split_answers, ("tools/answers.py",)),
 }
 """The checks in the order in which they start: long parts come first, and each after the check it needs."""
 
