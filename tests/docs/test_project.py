@@ -122,7 +122,7 @@ def test_make_run_has_a_time_limit_under_a_minute(root: Path) -> None:
 def test_ci_runs_only_make_targets(root: Path) -> None:
     script = (root / ".ci/run").read_text(encoding="utf-8")
     commands = [line for line in script.splitlines() if line and not line.startswith(("#", "set ", "cd "))]
-    real_data, targets = commands[:-5], [line.partition("  #")[0] for line in commands[-5:]]
+    real_data, targets = commands[:-5], commands[-5:]
     assert targets == ["make test", "make check &", "trap wait EXIT", "make system test-slow", "wait $!"]
     assert all(line == "fi" or "../shared/data" in line for line in real_data)
 
