@@ -49,7 +49,8 @@ def test_contents_link_to_every_page() -> None:
 
 
 def test_every_guide_has_something_to_run_and_shows_a_result() -> None:
-    for guide in DOCS.glob("how-to/*.md"):
+    chinese = [page for page in DOCS.glob("zh/*.md") if page.stem not in {"install", "overview"}]
+    for guide in [*DOCS.glob("how-to/*.md"), *chinese]:
         text = guide.read_text(encoding="utf-8")
         assert re.search(r"```(sh|python)\n.*(```text output|!\[)", text, re.DOTALL), guide.name
 
