@@ -20,7 +20,7 @@ from scipy import stats
 
 import journeysim
 from journeysim.market.parameters.presets import default_behaviour
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 ROOT = Path(__file__).resolve().parent.parent
 SEED = 1

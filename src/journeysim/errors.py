@@ -23,7 +23,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Self, TypeVar
 
-from journeysim.control_characters import escape_controls
 from journeysim.language import (
     LazyMessage,
     _,
@@ -33,6 +32,7 @@ from journeysim.language import (
     render_message,
     without_labels,
 )
+from journeysim.language.control_characters import escape_controls
 
 T = TypeVar("T")
 

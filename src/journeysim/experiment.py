@@ -1,6 +1,6 @@
 """The former home of scenarios and runs, which `journeysim` now exports itself."""
 
-from journeysim.former_names import FORMER_NAMES, forward_former_names
+from journeysim.utils.former_names import FORMER_NAMES, forward_former_names
 
 __all__ = list(FORMER_NAMES["experiment"])
 forward_former_names(__name__)

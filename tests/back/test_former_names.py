@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 import journeysim
-from journeysim.former_names import FORMER_NAMES
 from journeysim.search import Change
+from journeysim.utils.former_names import FORMER_NAMES
 
 _LINES = Path(__file__).with_name("exports-0.4.1.txt").read_text(encoding="utf-8").replace("\n    ", " ")
 RELEASED_EXPORTS = {package: names.split() for package, names in re.findall(r"(\w+): (.*)", _LINES)}

@@ -8,7 +8,7 @@ import re
 import pytest
 from tests.support.commands import journeysim
 
-from journeysim.control_characters import escape_controls
+from journeysim.language.control_characters import escape_controls
 
 MAP = """\
 journey: Square

@@ -15,7 +15,7 @@ from tools.published_figures import COMPARISONS, count_people_told, rate_tellers
 from tools.validation import PAGES, QUEUES, TABLES, VALIDATION_PAGE, read_published_table, render_table
 
 import journeysim
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 def rows(name: str) -> list[list[str]]:

@@ -10,7 +10,7 @@ from scipy import stats
 from tests.support.branch.days import BUSY, changed, make_journey, simulate_arrivals
 
 from journeysim.branch import ArrivalArrays
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 DAYS = 4000
 SLOT_MIN = 7.5

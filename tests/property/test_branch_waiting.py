@@ -19,7 +19,7 @@ from tests.support.branch.days import (
 )
 
 from journeysim.branch import NONE, SimulatedDays, StepArrays, compute_metrics
-from journeysim.units import TICKS_PER_MINUTE, format_time
+from journeysim.utils.units import TICKS_PER_MINUTE, format_time
 
 SERVICES: list[dict[str, Any]] = [
     {"exponential": {"mean": "4 min"}},

@@ -36,7 +36,7 @@ from journeysim.experience import (
     score_visits,
     sum_scores,
 )
-from journeysim.units import NEVER, TICKS_PER_MINUTE
+from journeysim.utils.units import NEVER, TICKS_PER_MINUTE
 
 STREAMS = RandomStreams(4, 2)
 RULES = rules()

@@ -14,7 +14,7 @@ import pytest
 from journeysim.branch import compute_weekly_paid_hours
 from journeysim.journey import Journey, get_step_value, parse_journey
 from journeysim.roster import classify_days
-from journeysim.units import WEEKDAYS, format_time
+from journeysim.utils.units import WEEKDAYS, format_time
 
 FOUR_WEEKS = [date(2027, 1, 4) + timedelta(number) for number in range(28)]
 PAY_DAYS = ["13th or before", "25th or before"]

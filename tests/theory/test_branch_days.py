@@ -16,7 +16,7 @@ from tests.support.branch.days import (
 )
 
 from journeysim.branch import ArrivalArrays
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 DAYS = 4000
 MEAN = 60

@@ -22,7 +22,7 @@ from journeysim.branch import (
 )
 from journeysim.branch.theory.transient import Period, queue_day
 from journeysim.statistics import estimate_mean
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 EXPERIMENTS = 4000
 REPLICATIONS = 10

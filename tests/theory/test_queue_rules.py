@@ -10,7 +10,7 @@ import pytest
 from tests.support.branch.days import MONDAY, make_journey, one_queue, simulate_single_batch
 
 from journeysim.branch import StepArrays, StepOutcome, list_open_days, simulate_replication
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 FIVE_MINUTES = {"exponential": {"mean": "5 min"}}
 

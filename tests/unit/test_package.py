@@ -13,7 +13,7 @@ import pytest
 from tests.conftest import ROOT
 
 import journeysim
-from journeysim.former_names import FORMER_NAMES
+from journeysim.utils.former_names import FORMER_NAMES
 
 
 @pytest.mark.parametrize("name", journeysim.__all__)

@@ -15,7 +15,7 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from journeysim.files import write_json
+from journeysim.utils.files import write_json
 
 RESULTS_FILE = Path("tools/release/results.json")
 """The latest result of each part. It is committed, so that another checkout can resume."""

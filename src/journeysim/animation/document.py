@@ -25,7 +25,6 @@ from journeysim.animation.staff import iter_staff
 from journeysim.answer import Run, recommend_option
 from journeysim.errors import InputError, suggest_name
 from journeysim.experience import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
-from journeysim.files import check_writable_file, write_atomically
 from journeysim.language import Language, _, get_language, join_sentences, lazy_format, use_language
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
@@ -35,7 +34,8 @@ from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
 from journeysim.scenario import Scenario
-from journeysim.tones import TONES
+from journeysim.utils.files import check_writable_file, write_atomically
+from journeysim.utils.tones import TONES
 
 PAGE_FOLDER = Path(__file__).parent / "page"
 _MAX_PLAYBACK_S, _MAX_DAY_S = 100, 2.0

@@ -13,7 +13,7 @@ import polars as pl
 
 from journeysim.experience import SATISFIED_THRESHOLD
 from journeysim.report.drawing.saved_steps import CASE
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _MAX_CASES, _MAX_STAYS = 3_000, 30_000
 """The most that one option shows, which keeps a page under 2 MB and its frames fast."""

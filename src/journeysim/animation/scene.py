@@ -38,7 +38,7 @@ from journeysim.report.drawing.slide.band import (
 )
 from journeysim.report.drawing.slide.columns import CAPTION_HEIGHT
 from journeysim.report.drawing.slide.labels import GAP
-from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
 """The picture in inches, which leaves room on a slide for the headline, the totals and the controls."""

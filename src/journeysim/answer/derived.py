@@ -8,7 +8,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.statistics import estimate_means
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 class Curve(NamedTuple):

@@ -18,9 +18,9 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals, list_open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Distribution, Journey, scale_distribution
-from journeysim.units import REFERENCE_MONDAY
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import REFERENCE_MONDAY
 
 _SERVICE_LEVEL_METRIC, _SERVICE_TIME_METRIC = "wait_within_target_fraction", "service_mean_min"
 _OPEN_DAYS_PER_MONTH = 20

@@ -37,7 +37,7 @@ from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, Dra
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.journey import Journey
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)

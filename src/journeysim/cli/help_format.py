@@ -79,7 +79,7 @@ def format_translated_help(command: Any, context: Any) -> str:
     ----------
     command, context : Typer's command and context objects.
     """
-    from journeysim.text_tables import wrap_text
+    from journeysim.utils.text_tables import wrap_text
 
     width = min(shutil.get_terminal_size().columns, MAX_HELP_WIDTH)
     lines = [format_usage(command, context), ""]
@@ -116,7 +116,7 @@ def translate_paragraphs(text: str | None) -> Iterator[tuple[str, bool]]:
 def _format_help_columns(entries: Iterable[tuple[str, str]], width: int) -> Iterator[str]:
     from rich.cells import cell_len
 
-    from journeysim.text_tables import COLUMN_GAP, format_labelled
+    from journeysim.utils.text_tables import COLUMN_GAP, format_labelled
 
     names = [name for name, _ in entries]
     indent = (

@@ -8,7 +8,7 @@ from journeysim.journey.sketches.plan import Plan, is_unknown
 from journeysim.journey.sketches.waits import format_duration
 from journeysim.language import _, join_with_commas, translate_lazy, translate_plural
 from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
-from journeysim.text_tables import format_labelled, truncate
+from journeysim.utils.text_tables import format_labelled, truncate
 
 _EXCERPT_WIDTH = 60
 

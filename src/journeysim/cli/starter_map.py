@@ -20,7 +20,6 @@ from journeysim.cli.guard import print_stdout
 from journeysim.cli.sketch_text import format_reading
 from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem, format_command
-from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     Span,
     format_span,
@@ -60,7 +59,8 @@ from journeysim.tables import (
 from journeysim.tables.sketches.documents import check_length, read_sketch
 from journeysim.tables.sketches.headings import ROLES
 from journeysim.tables.sketches.model import Sketch
-from journeysim.units import format_end_time, format_time
+from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.units import format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
 # Your branch. Every number here is a guess, so correct any that do not match your branch.

@@ -9,9 +9,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from journeysim.cli.guard import print_stdout
-from journeysim.files import write_atomically
 from journeysim.language import lazy_format, translate_lazy
 from journeysim.pages.server import DEFAULT_PORT, PageServer
+from journeysim.utils.files import write_atomically
 
 
 def bind_server(create_server: Callable[[int], PageServer]) -> PageServer:

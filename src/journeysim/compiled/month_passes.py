@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from journeysim.compiled.binding import PersonArray, SignArray, Struct, call
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 class SampledColumns(Struct):

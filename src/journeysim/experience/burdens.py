@@ -11,7 +11,7 @@ import numpy as np
 
 from journeysim.branch import ColumnArrays
 from journeysim.experience.visits import BY_PRODUCT, BY_STAFF, BY_WAITING, round_scores
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import ExperiencePlan
 from journeysim.experience.visits import PROMOTER_THRESHOLD, VisitScores
 from journeysim.statistics import divide_or_nan
-from journeysim.units import BoolArray
+from journeysim.utils.units import BoolArray
 
 CaseRatings = Counter[tuple[str, int, str]]
 """Numbers of cases by scope, by the segment's index or `hash_name` of the need, and by class of rating."""

@@ -8,7 +8,7 @@ import numpy as np
 
 from journeysim.branch import BranchPlan
 from journeysim.journey import Journey, find_all_targets, find_reachable_nodes
-from journeysim.units import BoolArray
+from journeysim.utils.units import BoolArray
 
 
 def flag_detours(journey: Journey, plan: BranchPlan) -> BoolArray:

@@ -25,7 +25,7 @@ from journeysim.experience.ledger import build_ledger
 from journeysim.experience.perception import ExperiencePlan
 from journeysim.experience.visits import SCORE_SCALE, VisitScores
 from journeysim.statistics import divide_or_nan
-from journeysim.units import TICKS_PER_MINUTE, IntArray
+from journeysim.utils.units import TICKS_PER_MINUTE, IntArray
 
 _BUILT_IN_KINDS = ("loss", "loss", None)
 """How the built-in outcomes count: a withdrawal and an unserved case are lost."""

@@ -9,7 +9,7 @@ from itertools import product
 from typing import Any
 
 from journeysim.journey import Distribution, Journey, join_path, scale_distribution
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 
 @dataclass(frozen=True)

@@ -31,12 +31,12 @@ from journeysim.explore.sliders import (
     list_sliders,
 )
 from journeysim.explore.workers import Cancelled, make_checkpoint
-from journeysim.guesses import hint_at_arguments
 from journeysim.journey import has_outcomes
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
+from journeysim.utils.guesses import hint_at_arguments
 
 _MAX_CACHED_RESULTS = 24
 _SWEEP_INTERVAL = 12

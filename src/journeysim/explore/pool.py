@@ -24,7 +24,7 @@ from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.processors import count_cores
 from journeysim.running.tasks import MarketTask, build_market_task
 from journeysim.scenario import Scenario
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 T = TypeVar("T")
 

@@ -14,7 +14,7 @@ from journeysim.explore.steps import measure_steps
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_first_weeks_task
 from journeysim.scenario import Option, Scenario
-from journeysim.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
 
 QUEUE_STEP_MIN = 15
 _MAX_REPLICATIONS = 5

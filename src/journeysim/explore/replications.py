@@ -26,7 +26,7 @@ from journeysim.market.projection.long_horizon import compute_metrics_with_long_
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.projection.stored_baseline import Checkpoint, StoredBaseline
 from journeysim.running.tasks import MarketTask
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 STAFF_NPV = "staff_npv"
 """The name under which a replication reports 3 years of its annual staff cost, discounted and negated."""

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_plural
 from journeysim.tables import CountGrid
-from journeysim.units import WEEKDAYS, format_time
+from journeysim.utils.units import WEEKDAYS, format_time
 
 
 def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:

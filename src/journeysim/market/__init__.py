@@ -14,7 +14,6 @@ The behavioural rules are functions of arrays. Only the month-by-month projectio
 
 from __future__ import annotations
 
-from journeysim.former_names import forward_former_names
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.node_attributes import list_person_ids
 from journeysim.market.dynamics.people import apportion
@@ -72,6 +71,7 @@ from journeysim.market.settings import (
     add_months,
     expand_branch_names,
 )
+from journeysim.utils.former_names import forward_former_names
 
 __all__ = [
     "BEHAVIOUR_KEY",

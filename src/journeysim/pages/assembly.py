@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.language import get_translations
-from journeysim.tones import TONE_CSS
+from journeysim.utils.tones import TONE_CSS
 
 _SHARED_FOLDER = Path(__file__).parent / "assets"
 _STRING_LITERAL = re.compile(r'"((?:[^"\\\n]|\\.)*)"')

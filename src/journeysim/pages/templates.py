@@ -7,7 +7,7 @@ from functools import cache
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from journeysim.language import translate_name
-from journeysim.tones import TONE_CSS
+from journeysim.utils.tones import TONE_CSS
 
 
 @cache

@@ -19,7 +19,7 @@ from journeysim.language import lazy_format
 from journeysim.market import OURS
 from journeysim.running import RunFolder, add_missing_step_columns
 from journeysim.scenario import Option
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 
 class StepEventKind(StrEnum):

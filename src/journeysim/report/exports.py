@@ -27,7 +27,6 @@ from journeysim.answer.tables.by_name import (
 )
 from journeysim.branch import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
-from journeysim.files import make_folder, replace_atomically
 from journeysim.journey import Journey
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.report.event_log import (
@@ -45,6 +44,7 @@ from journeysim.report.event_log import (
 from journeysim.roster.tables import build_roster_table
 from journeysim.scenario import Option
 from journeysim.tables import write_csv
+from journeysim.utils.files import make_folder, replace_atomically
 
 EXPORTS_FOLDER = "exports"
 """Default folder for exports, inside the run's folder."""

@@ -31,16 +31,16 @@ from matplotlib.ticker import Formatter
 
 from journeysim.answer import Run
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_atomically
 from journeysim.language import lazy_format, translate_name
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.fonts import list_font_families
 from journeysim.report.run_inputs import select_table
 from journeysim.report.style import COLOURS, OwnFigure, quiet_style, use_own_style
 from journeysim.tables import to_polars
-from journeysim.text_tables import measure_display_width
-from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
-from journeysim.units import FloatArray
+from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.text_tables import measure_display_width
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
+from journeysim.utils.units import FloatArray
 
 # Each colour has its own dash pattern and marker for greyscale printing.
 DASHES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)), (0, (1, 1)), (0, (8, 2)))

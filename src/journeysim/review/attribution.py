@@ -34,7 +34,7 @@ from journeysim.review.month_causes import (
     detect_demand_cause,
     find_server_pools,
 )
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 _MODEL_RELATIVE_ERROR = 0.05
 """Relative error of a replayed month, as observed in cases where the true effect is known."""

@@ -45,7 +45,6 @@ from journeysim.calibration.validation.prediction import (
 )
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, suggest_name
-from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
@@ -64,7 +63,8 @@ from journeysim.review.realised_effects import (
 from journeysim.running import open_pool
 from journeysim.scenario import to_yaml
 from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
-from journeysim.text_tables import DataTable
+from journeysim.utils.files import write_json
+from journeysim.utils.text_tables import DataTable
 
 T = TypeVar("T")
 _VALIDATION_REPLICATIONS = 5

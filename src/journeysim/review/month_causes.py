@@ -15,7 +15,7 @@ import polars as pl
 from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS, ChangePoint
 from journeysim.journey import merge_overlapping_sets
 from journeysim.review.service_pace import estimate_paces
-from journeysim.units import BoolArray, FloatArray
+from journeysim.utils.units import BoolArray, FloatArray
 
 MIN_REPORTED_DAYS = 5
 """Minimum number of days that an effect must last to be reported."""

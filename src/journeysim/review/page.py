@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from journeysim.answer import format_signed
-from journeysim.files import write_atomically
 from journeysim.language import _, get_language
 from journeysim.pages.templates import load_template
 from journeysim.review.bank_month import EffectSummary, load_month_summary
+from journeysim.utils.files import write_atomically
 
 _MIN_EFFECTS_FOR_TABLE = 2
 """Minimum number of effects for a table. A single effect is described only in a sentence."""

@@ -39,7 +39,6 @@ from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_
 from journeysim.calibration.validation.backtest import build_recorded_arrivals
 from journeysim.calibration.validation.log_kinds import CleanedRecords
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_json
 from journeysim.journey import (
     Journey,
     StepFunction,
@@ -55,7 +54,8 @@ from journeysim.journey import (
 from journeysim.language import lazy_format
 from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.scenario import ALL_BRANCHES, load_scenario
-from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
+from journeysim.utils.files import make_folder, write_json
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 
 @dataclass(frozen=True)

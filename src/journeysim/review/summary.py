@@ -30,8 +30,8 @@ from journeysim.review.overview import (
     format_headline,
 )
 from journeysim.review.realised_effects import ImplementedChange, RealisedEffect
-from journeysim.text_tables import DataTable, format_labelled, wrap_text
-from journeysim.units import format_duration
+from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.units import format_duration
 
 _MAX_SECTION_LINES = 12
 """The maximum number of items listed in a section. Further items are only counted."""

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError
-from journeysim.files import to_yaml, write_atomically
 from journeysim.journey import (
     Journey,
     RosterFile,
@@ -33,7 +32,8 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     replace_spans,
 )
-from journeysim.units import WEEKDAYS, format_time
+from journeysim.utils.files import to_yaml, write_atomically
+from journeysim.utils.units import WEEKDAYS, format_time
 
 _ROSTER_KEYS = ("count", "shifts", "absent")
 

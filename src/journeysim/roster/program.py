@@ -24,7 +24,7 @@ from journeysim.journey import RosterViolation
 from journeysim.roster.curves import StaffingCurves
 from journeysim.roster.roster_problem import NamedWorker, RosterPlan, RosterProblem, ShiftAssignments
 from journeysim.roster.shifts import SATURDAY, PlannedShift, Roster, is_late_shift
-from journeysim.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 _TIME_LIMIT_S = 60.0
 """The solver's time limit for very large branches. It applies only once a solution has been found."""

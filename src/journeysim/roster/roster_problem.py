@@ -51,7 +51,7 @@ from journeysim.roster.shifts import (
 )
 from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
-from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
 ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
 """The shift of each named employee, keyed by (day type, name)."""

@@ -77,7 +77,7 @@ from journeysim.roster.targets import (
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed, what_if
 from journeysim.statistics import Estimate, estimate_mean
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 DEFAULT_REPLICATIONS = 10
 """The default number of replications during the search."""

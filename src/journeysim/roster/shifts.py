@@ -30,7 +30,7 @@ from journeysim.journey import (
     parse_day_terms,
     parse_duration_option,
 )
-from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, to_ticks
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, to_ticks
 
 _BREAK_THRESHOLD_MIN = 360
 """The shift length in minutes above which a break is required."""

@@ -34,8 +34,8 @@ from journeysim.roster.roster_problem import Staffing
 from journeysim.roster.search import DEFAULT_REPLICATIONS
 from journeysim.roster.wall_page import write_weekly_roster
 from journeysim.scenario import Scenario
-from journeysim.text_tables import DataTable, format_labelled, measure_display_width
-from journeysim.units import format_duration
+from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
+from journeysim.utils.units import format_duration
 
 ROSTER_PAGE = "week.html"
 """The file name of the printable roster, which is saved in the run's folder when planning by date."""

@@ -28,7 +28,7 @@ from journeysim.language import (
 )
 from journeysim.roster.week import RosterWeek, build_roster_week, format_roster_day
 from journeysim.scenario import Option
-from journeysim.units import MINUTES_PER_DAY, format_end_time, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, format_end_time, format_time
 
 _ROSTER_DAYS = 28
 """Number of days at the start of a run from which the typical roster is derived."""

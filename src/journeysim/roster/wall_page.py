@@ -12,7 +12,6 @@ from pathlib import Path
 
 from xlsxwriter import Workbook
 
-from journeysim.files import write_atomically
 from journeysim.journey import (
     Journey,
     Span,
@@ -31,8 +30,9 @@ from journeysim.language import (
 )
 from journeysim.pages.templates import load_template
 from journeysim.roster.week import RosteredPerson, RosterWeek, build_roster_week, format_roster_day
-from journeysim.text_tables import measure_display_width
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.files import write_atomically
+from journeysim.utils.text_tables import measure_display_width
+from journeysim.utils.units import MINUTES_PER_DAY
 
 _TABLE_HEIGHT_MM, _ROW_MM, _LINE_MM = 148, 14.8, 5.0
 """Height of the table, of one row at full type size, and of an extra line that names another group."""

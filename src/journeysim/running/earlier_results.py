@@ -18,10 +18,10 @@ from typing import NamedTuple
 import polars as pl
 
 from journeysim.errors import JourneySimError
-from journeysim.files import write_json
 from journeysim.running.caches import MEMORY, get_limit_bytes
 from journeysim.running.option_keys import RunKeys
 from journeysim.running.store import Chunk, RunFolder
+from journeysim.utils.files import write_json
 
 OFFER_FILE = "reuse.json"
 UNUSABLE = (JourneySimError, OSError, LookupError, TypeError, ValueError, pl.exceptions.PolarsError)

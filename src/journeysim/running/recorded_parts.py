@@ -20,7 +20,7 @@ import polars as pl
 
 from journeysim.branch import Metric
 from journeysim.scenario import Scenario
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 MIN_JACKKNIFE_DAYS = 4
 MAX_JACKKNIFE_PARTS = 20

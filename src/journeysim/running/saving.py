@@ -9,10 +9,10 @@ from pathlib import Path
 import polars as pl
 
 from journeysim.branch import OwnRules
-from journeysim.files import check_writable_folder, make_folder, make_write_error
 from journeysim.running.outcome import RunData, get_run_header
 from journeysim.running.store import Chunk, RunFolder, find_missing_replications, open_run_folder
 from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS, format_folder_name, format_rules_source
+from journeysim.utils.files import check_writable_folder, make_folder, make_write_error
 
 
 def save_run(run: RunData, out: Path, rules: OwnRules | None) -> Path:

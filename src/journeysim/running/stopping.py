@@ -20,7 +20,7 @@ from journeysim.running.recorded_parts import compute_pseudovalue_deviations, is
 from journeysim.running.store import Chunk, count_complete_replications
 from journeysim.scenario import StopRule
 from journeysim.statistics import estimate_mean, finite_or_none
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 @dataclass(frozen=True)

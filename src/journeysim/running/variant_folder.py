@@ -24,7 +24,6 @@ from pydantic import TypeAdapter
 
 from journeysim.branch import ENGINES
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
-from journeysim.files import make_folder, write_atomically, write_json
 from journeysim.journey import to_former_data
 from journeysim.language import lazy_format
 from journeysim.running.identity import add_holidays, identify_run
@@ -37,6 +36,7 @@ from journeysim.running.store import (
     hold_free_folder,
 )
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
+from journeysim.utils.files import make_folder, write_atomically, write_json
 
 _FORMAT = 1
 """The version of the folder format, incremented when the layout changes."""

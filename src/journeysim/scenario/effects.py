@@ -15,7 +15,6 @@ from pydantic import BaseModel
 
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
-from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import (
     REMOVE,
     Document,
@@ -37,6 +36,7 @@ from journeysim.scenario.key_uses import (
     find_unmet_requirement,
 )
 from journeysim.scenario.scenario import Option, Scenario
+from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
 _KeyDifference = tuple[Loc, Any, Any]
 """A path, the baseline's value and the option's."""

@@ -21,7 +21,7 @@ from journeysim.market import (
     RivalFile,
     read_edge_list,
 )
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 _NETWORK_LOC: Loc = ("market", "network")
 _OUR_NAMES = (OUR_BANK_NAME, "本行", "我行")

@@ -15,7 +15,7 @@ from journeysim.roster.targets import find_file_groups, find_serving_groups
 from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.search.ranking import claim_unique_name, reload_scenario
-from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
+from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"
 """The sub-folder of a map's run in which the run of the suggested options is saved."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 @dataclass(frozen=True)

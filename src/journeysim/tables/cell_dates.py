@@ -15,7 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import get_known_names, normalise_name
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.spreadsheets import Cell
-from journeysim.units import REFERENCE_MONDAY, WEEKDAYS
+from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS
 
 DateOrder = Literal["dmy", "mdy", "ymd"]
 AmbiguousDate = tuple[int, int, int]

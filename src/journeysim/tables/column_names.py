@@ -12,8 +12,8 @@ from typing import Any, Literal
 import yaml
 
 from journeysim.errors import InputError
-from journeysim.files import write_atomically
 from journeysim.language import describe_os_error, lazy_format
+from journeysim.utils.files import write_atomically
 
 CUSTOM_NAMES_FILE = "journeysim-columns.yaml"
 """The file in a records folder that holds the user's own column names."""

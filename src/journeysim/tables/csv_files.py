@@ -11,7 +11,7 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.files import replace_atomically
+from journeysim.utils.files import replace_atomically
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"
 """The start of a cell that a spreadsheet would evaluate, after any escaping apostrophes."""

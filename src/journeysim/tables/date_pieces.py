@@ -15,7 +15,7 @@ from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import MONTHS_PER_YEAR, DateOrder, infer_date_order, parse_title_dates
 from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
 from journeysim.tables.spreadsheets import SheetTitle
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 DATETIME_COLUMN = "date and time"
 """Name of the column that combines year, month, day, hour, minute and second."""

@@ -8,7 +8,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 from journeysim.tables.binary_workbooks import xls_counts_from_1904, xlsb_counts_from_1904
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 EXCEL_EPOCH = datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet has no time zone)
 """Day 0 for all dates from March 1900, before which Excel counts a 29 February that never was."""

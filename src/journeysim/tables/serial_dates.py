@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from journeysim.tables.epochs import convert_serial_number
 from journeysim.tables.spreadsheets import Cell, Sheet, to_rows_and_columns
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 _FIRST_DAY, _LAST_DAY = 32_874, 73_050
 """The serial numbers of 1990-01-01 and 2099-12-31."""

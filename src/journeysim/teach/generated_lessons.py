@@ -29,7 +29,7 @@ from journeysim.teach.lesson_loader import (
 )
 from journeysim.teach.lesson_numbers import PairedMetrics, find_typical_seed, simulate_lesson
 from journeysim.teach.progress import ProgressFactory, ignore_progress
-from journeysim.units import MINUTES_PER_DAY, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
 GAME_LESSON = Path("who-eats-at-noon")
 

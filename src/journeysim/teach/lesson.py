@@ -35,7 +35,7 @@ from journeysim.language import Language, gettext_noop, lazy_format
 from journeysim.market import MarketFile, PeriodFile, SamplingMethod
 from journeysim.market.retention.churn import ChurnReason
 from journeysim.scenario import Patches, PatchPath
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 GAME_PAGE = "lunch"
 """The value of ``page`` that makes a lesson the lunch game."""

@@ -35,7 +35,7 @@ from journeysim.market.retention.churn import BASE_REASONS
 from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
 from journeysim.teach.lesson import GAME_PAGE, GameFile, LessonFile, ShowFile
 from journeysim.teach.playback import CASE_METRICS, DAY_METRICS, TOLD_BAD
-from journeysim.units import MINUTES_PER_DAY, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
 LESSON_KEY = "lesson"
 """The top-level key that identifies a file as a lesson."""

@@ -36,7 +36,7 @@ from journeysim.teach.year_projection import (
     run_year,
     save_year,
 )
-from journeysim.units import WEEKDAYS, format_time
+from journeysim.utils.units import WEEKDAYS, format_time
 
 _STAFF_COUNT_RANGE = range(3, 7)
 _ROUNDS = 3

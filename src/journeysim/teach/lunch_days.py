@@ -15,7 +15,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey, get_step_value
 from journeysim.statistics import paired_difference
 from journeysim.teach.playback import REPLICATION
-from journeysim.units import NEVER, BoolArray, FloatArray, IntArray, format_time, to_minutes, to_ticks
+from journeysim.utils.units import NEVER, BoolArray, FloatArray, IntArray, format_time, to_minutes, to_ticks
 
 LUNCH_HOURS = (11, 12, 13, 14)
 """The hours at which a one-hour lunch break can start."""

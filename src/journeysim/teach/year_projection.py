@@ -18,7 +18,6 @@ from journeysim.answer import Run, get_samples, run
 from journeysim.answer.estimates.results import summarise_options
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
 from journeysim.errors import StoppedEarly
-from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.retention.churn import BASE_REASONS
@@ -27,6 +26,7 @@ from journeysim.scenario import Scenario, compute_run_id
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import is_reworded, record_chain
+from journeysim.utils.files import make_folder, write_atomically
 
 SAVED_YEARS_FILE = Path("data") / "years.json"
 """The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""

@@ -27,7 +27,7 @@ from journeysim.branch import (
     simulate_batches,
 )
 from journeysim.journey import Distribution, Journey, RecordedArrivals, parse_journey
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 MONDAY = date(2027, 1, 4)
 

@@ -17,7 +17,7 @@ from scipy import sparse
 
 from journeysim.branch.theory.formulas import MINUTES_PER_HOUR
 from journeysim.branch.theory.transient import ChainTransitions, build_generator, evolve
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 def traffic_equations(outside_per_hour: ArrayLike, routing: ArrayLike) -> FloatArray:

@@ -6,7 +6,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from journeysim.units import format_time
+from journeysim.utils.units import format_time
 
 OPENING = 540
 _SPLITS = {1: [[1.0]], 2: [[0.5, 0.5], [0.9, 0.1], [1.0, 0.0]], 3: [[0.25, 0.5, 0.25], [0.6, 0.0, 0.4]]}

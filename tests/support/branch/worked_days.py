@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from journeysim.branch import NONE, StepOutcome
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 from tests.support.branch.days import changed, make_journey, simulate_single_batch, with_log
 
 OPENS = 540

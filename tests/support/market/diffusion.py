@@ -8,7 +8,7 @@ from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled.binding import PersonArray
 from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth import StoryAudience
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 from tests.support.market.networks import cascade
 
 

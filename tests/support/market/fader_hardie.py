@@ -9,7 +9,7 @@ from journeysim.calibration import fit_customers
 from journeysim.calibration.churn.customers import CustomerFit
 from journeysim.market import load_behaviour
 from journeysim.market.retention.tenure import TenureCurve
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 RETAINED_PERCENT = {
     "regular": (100.0, 63.1, 46.8, 38.2, 32.6, 28.9, 26.2, 24.1, 22.3, 20.7, 19.4, 18.3, 17.3),

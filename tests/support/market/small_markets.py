@@ -11,7 +11,6 @@ import numpy as np
 
 from journeysim.branch import DrawCache, DrawId, RandomStreams
 from journeysim.compiled.market_loops import BankAttraction
-from journeysim.files import to_yaml
 from journeysim.market import Behaviour, Market, ScoreDistribution, State, load_behaviour
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.dynamics.bank_choice import BankChoiceSet, build_attraction, build_choice_inputs
@@ -21,7 +20,8 @@ from journeysim.market.retention.churn import ChurnCalibration, build_hazard_inp
 from journeysim.market.word_of_mouth import audience_size_cdf
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.files import to_yaml
+from journeysim.utils.units import FloatArray, IntArray
 from tests.support.branch.days import changed
 
 SMALL: dict[str, Any] = {

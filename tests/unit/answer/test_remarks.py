@@ -20,11 +20,11 @@ from journeysim.answer.remarks import (
     describe_option_costs,
     estimate_realised_fraction,
 )
-from journeysim.files import to_yaml
 from journeysim.language import lazy_format
 from journeysim.market import OVERRIDE_SOURCE, PRESETS
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Difference
+from journeysim.utils.files import to_yaml
 
 MONTH = np.arange(1, 13, dtype=float)
 

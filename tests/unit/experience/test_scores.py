@@ -17,7 +17,7 @@ from journeysim.experience import (
     score_visits,
     sum_scores,
 )
-from journeysim.units import NEVER
+from journeysim.utils.units import NEVER
 
 VISITS = [
     [Step("door", 3.0), Step("counter", 6.0), Step("adviser", 12.0)],

@@ -18,7 +18,7 @@ from journeysim.explore.live import LivePage
 from journeysim.explore.offline import build_offline_page
 from journeysim.pages.server import PageServer
 from journeysim.teach import LessonPage
-from journeysim.tones import WORSE
+from journeysim.utils.tones import WORSE
 
 pytestmark = pytest.mark.slow
 

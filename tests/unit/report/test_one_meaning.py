@@ -22,8 +22,8 @@ from journeysim.report.drawing import build_slide
 from journeysim.teach import LessonPage, simulate_playback_day
 from journeysim.teach.generated_lessons import generate_lessons
 from journeysim.teach.playback import choose_followed_customer
-from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, WORSE
-from journeysim.units import to_ticks
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, WORSE
+from journeysim.utils.units import to_ticks
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")]
 

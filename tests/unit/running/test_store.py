@@ -13,13 +13,13 @@ import pytest
 from tests.support.commands import signals_restored
 from tests.support.small_branch import small_scenario
 
-from journeysim import files
 from journeysim.answer.finished_run import open_run, run
 from journeysim.cli.guard import guard_command
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.running.store import Chunk, RunFolder, RunHeader, open_run_folder
 from journeysim.scenario import format_folder_name
 from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.utils import files
 
 HEADER = RunHeader("a" * 64, 1, "Lunch", 7, "simpy", False, {"python": "3.11"})
 
@@ -397,7 +397,7 @@ def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, 
         write_atomically(path, content)
 
     with monkeypatch.context() as patch:
-        patch.setattr("journeysim.files.write_atomically", full)
+        patch.setattr("journeysim.utils.files.write_atomically", full)
         with pytest.raises(StoppedEarly, match="No space left on device"):
             run(two_options, jobs=1, out=tmp_path)
     assert list(tmp_path.rglob("metrics-0000*.parquet"))

@@ -16,7 +16,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim import InputError, Journey, load_journey, load_scenario, what_if
-from journeysim.files import to_yaml
+from journeysim.utils.files import to_yaml
 
 COUNT = "staff.tellers.count"
 OPTIONS = {"Today": {}, "More": {"set": {"arrivals.per_hour": 6}}}

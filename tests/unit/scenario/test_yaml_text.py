@@ -3,9 +3,9 @@
 import pytest
 from hypothesis import given, strategies as st
 
-from journeysim.files import to_yaml
 from journeysim.journey import parse_document
 from journeysim.journey.schema.patches import to_plain_data
+from journeysim.utils.files import to_yaml
 
 TRICKY = """\
 no|12:30|09:00|0o17|1e3|.5|null|~|true|2027-01-04|- a|a: b|#x|<<|6 min|a  b| a|柜台|柜台 二|é|=|{}|[]|*a|&a|!a

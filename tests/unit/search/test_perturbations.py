@@ -15,7 +15,6 @@ from tests.support.small_branch import small_scenario
 from tests.support.synthetic_runs import make_run
 
 from journeysim.answer.estimates.results import Comparison
-from journeysim.files import to_yaml
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from journeysim.search.golden_point import (
     Gain,
@@ -37,6 +36,7 @@ from journeysim.search.perturbations import (
 from journeysim.search.ranking import claim_unique_name, compare_perturbations
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 from journeysim.statistics import Difference
+from journeysim.utils.files import to_yaml
 
 IMPROVEMENT_COUNT = 11
 

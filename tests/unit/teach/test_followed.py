@@ -9,7 +9,7 @@ from tests.support.pages.small_lesson import small_lesson
 
 from journeysim.teach import Lesson, PlaybackDay, load_lesson, simulate_playback_day
 from journeysim.teach.playback import PILES, FollowedCustomer, choose_followed_customer
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 LESSONS = ("one-teller-ill", "busier", "machine-or-teller", "greeting", "complaints")
 

@@ -15,7 +15,7 @@ from journeysim.branch import list_open_days
 from journeysim.journey import Journey, load_journey
 from journeysim.market import default_behaviour
 from journeysim.teach import PlaybackDay, pack_days, simulate_playback_day
-from journeysim.units import TICKS_PER_MINUTE, IntArray
+from journeysim.utils.units import TICKS_PER_MINUTE, IntArray
 
 CITY = ROOT / "journeys" / "city-branch.yaml"
 

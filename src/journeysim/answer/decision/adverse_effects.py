@@ -25,7 +25,7 @@ from journeysim.journey.checks.own_shifts import (
     sum_over_date,
 )
 from journeysim.scenario import Option
-from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
+from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _TURNED_AWAY = "rejected_fraction"
 _SERVICE_LEVEL_THRESHOLD = 0.05

@@ -9,10 +9,10 @@ from itertools import pairwise
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch import compute_daily_staff_cost
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
 from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
 from journeysim.scenario import Option
+from journeysim.utils.identity_key import cache_by_identity
 
 _PAY_CHECK_YEARS = 2
 """The second year shows whether a closure is permanent."""

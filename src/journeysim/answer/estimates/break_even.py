@@ -26,7 +26,7 @@ from journeysim.market.projection.programme_controls import (
     find_added_programmes,
 )
 from journeysim.statistics import paired_difference
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _FULL_EFFECT = {"churn_factor": 0.0, "win_back": 1.0, "referral_conversion_rate": 1.0, "stars": 4.0}
 """The largest possible effect of each kind of programme."""

@@ -34,7 +34,7 @@ from journeysim.metric_table import to_former_metric
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import Samples, finite_or_none, paired_difference
-from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
 _ROUNDING_TOLERANCE = 1e-9
 """Differences between a log and its simulation up to this size are rounding errors."""

@@ -25,7 +25,7 @@ from journeysim.statistics import (
     is_significant,
     paired_differences,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 Estimates = Mapping[str, Estimate]
 

@@ -23,7 +23,7 @@ from journeysim.market.parameters.survey import NEW_CUSTOMERS, RECOMMENDED, WARN
 from journeysim.market.parameters.uncertainty import CHOOSING, PERSUASION, TALKING, SamplingMethod
 from journeysim.scenario import Scenario
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 PayoffVerdict = Literal[
     "pays", "probably pays", "may or may not pay", "probably does not pay", "pays on average", "does not pay"

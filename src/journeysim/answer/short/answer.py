@@ -19,7 +19,7 @@ from journeysim.answer.short.verdict import write_verdict
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.language import _, get_language, join_sentences, translate_name
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 
 @dataclass(frozen=True)

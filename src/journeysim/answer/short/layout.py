@@ -8,7 +8,7 @@ from itertools import product, zip_longest
 from journeysim.answer.short.answer import ShortAnswer
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _, join_sentences, translate_plural
-from journeysim.text_tables import (
+from journeysim.utils.text_tables import (
     COLUMN_GAP,
     DEFAULT_WIDTH,
     DataTable,

@@ -20,7 +20,7 @@ from journeysim.answer.wording.figures import format_need, format_signed, quote_
 from journeysim.answer.wording.phrases import describe_parameter, join_all
 from journeysim.answer.wording.sentences import TechnicalNote, phrase_findings
 from journeysim.language import _, capitalise, gettext_noop, join_sentences
-from journeysim.text_tables import measure_display_width
+from journeysim.utils.text_tables import measure_display_width
 
 MAX_NOTES = 3
 _MAX_NOTE_WIDTH = 190

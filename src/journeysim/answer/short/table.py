@@ -31,7 +31,7 @@ from journeysim.answer.wording.figures import (
 from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_plural
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.statistics import finite_or_none
-from journeysim.units import WEEKDAYS
+from journeysim.utils.units import WEEKDAYS
 
 NPV_RANGE = "npv_range"
 _USUAL_ROWS = {True: 14, False: 13}

@@ -28,7 +28,7 @@ from journeysim.branch import DELAY_ARROW, format_exit_name
 from journeysim.journey import format_day_key
 from journeysim.language import _, gettext_noop, translate_name
 from journeysim.market.customers.state import NO_CASE
-from journeysim.units import WEEKDAYS
+from journeysim.utils.units import WEEKDAYS
 
 _LARGEST_FIRST = ("choice", "source_need", "source_touchpoint")
 

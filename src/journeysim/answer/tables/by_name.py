@@ -33,7 +33,7 @@ from journeysim.answer.tables.details import build_changes_frame, build_changes_
 from journeysim.answer.tables.funnel import build_funnel_tables
 from journeysim.errors import InputError, find_closest_name
 from journeysim.language import lazy_format
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 TextBuilder = Callable[[ComparedRun], list[DataTable]]
 

@@ -11,7 +11,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.wording.figures import format_need
 from journeysim.branch import format_exit_name, format_unserved_cause
 from journeysim.language import _, gettext_noop, translate_name
-from journeysim.text_tables import DataTable, wrap_heading
+from journeysim.utils.text_tables import DataTable, wrap_heading
 
 FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
 

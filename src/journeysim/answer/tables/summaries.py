@@ -64,7 +64,7 @@ from journeysim.language import _, get_language, gettext_noop, translate_name
 from journeysim.market.parameters.survey import NEW_CUSTOMERS
 from journeysim.scenario import DEFAULT_RIVALS
 from journeysim.statistics import Estimate
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 MAX_MONTH_ROWS = 12
 _MAX_MONTHLY_TABLES = 6

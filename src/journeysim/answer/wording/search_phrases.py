@@ -11,7 +11,7 @@ from journeysim.answer.wording.phrases import Phrase, join_any
 from journeysim.journey import describe_violations, format_date_range, format_day_key
 from journeysim.language import _, get_language, gettext_noop, join_sentences, translate_lazy, translate_name
 from journeysim.metric_table import METRICS
-from journeysim.units import WEEKDAYS
+from journeysim.utils.units import WEEKDAYS
 
 
 def format_weekday(day: date) -> str:

@@ -12,7 +12,7 @@ from journeysim.journey import split_path
 from journeysim.journey.schema.patches import ADD_DURATION
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, get_language, gettext_noop
-from journeysim.units import format_duration
+from journeysim.utils.units import format_duration
 
 _SUBJECTS: Mapping[str, str] = {
     "hours": gettext_noop("opening hours"),

@@ -8,9 +8,9 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import DayPlan
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import RecordedArrivals
-from journeysim.units import FloatArray, IntArray, array_to_ticks
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import FloatArray, IntArray, array_to_ticks
 
 
 class ArrivalProfile(NamedTuple):

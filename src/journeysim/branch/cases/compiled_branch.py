@@ -15,7 +15,7 @@ from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import EngineStatus, StructArray
 from journeysim.compiled.binding import call
 from journeysim.compiled.case_loop import CaseState, LiveVisits
-from journeysim.units import BoolArray
+from journeysim.utils.units import BoolArray
 
 _BLANK = stack_contacts(np.zeros((len(Contact._fields), 1), np.int64), 0)
 _SHARED = "tick", "order", "customer_class", "start", "wait_start", "low", "high", "day"

@@ -15,7 +15,7 @@ import numpy as np
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.sampling.arrivals import ArrivalArrays, argsort_moments
 from journeysim.branch.sampling.streams import DrawId
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 # Follow-ups get higher ids than all other visits of a day.
 _FOLLOW_UP_ID_BASE = 1 << 41

@@ -9,9 +9,9 @@ import numpy as np
 
 from journeysim.branch.model.plan import BranchPlan, QueuePlan, TouchpointPlan
 from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
-from journeysim.units import BoolArray
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import BoolArray
 
 
 @dataclass(frozen=True)

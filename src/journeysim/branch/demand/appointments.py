@@ -17,9 +17,9 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import group_dates_by_plan, plan_day
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Appointments, BookedArrivals, Journey
-from journeysim.units import FloatArray
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import FloatArray
 
 
 @dataclass(frozen=True)

@@ -9,9 +9,9 @@ from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 def mask_visits_avoiding(

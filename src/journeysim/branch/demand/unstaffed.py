@@ -11,8 +11,8 @@ from datetime import date
 
 from journeysim.branch.model.day_plan import DayPlan, plan_day
 from journeysim.branch.model.plan import compile_map
-from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import Journey
+from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
 
 def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) -> frozenset[str]:

@@ -26,7 +26,7 @@ from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
 from journeysim.errors import RuleError
 from journeysim.language import lazy_format
-from journeysim.units import MINUTES_PER_DAY, NEVER, TICKS_PER_MINUTE, IntArray, to_ticks
+from journeysim.utils.units import MINUTES_PER_DAY, NEVER, TICKS_PER_MINUTE, IntArray, to_ticks
 
 USE_DEFAULT = -(1 << 63)
 """Encoding of a rule's result of None."""

@@ -13,7 +13,6 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value, get_value_for_date
 from journeysim.journey.checks.own_shifts import (
     count_days_to_reopening,
@@ -21,7 +20,8 @@ from journeysim.journey.checks.own_shifts import (
     list_groups_with_own_shifts,
     sum_over_date,
 )
-from journeysim.units import (
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import (
     MINUTES_PER_DAY,
     NEVER,
     TICKS_PER_MINUTE,

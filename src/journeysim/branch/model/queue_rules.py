@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from journeysim.journey import Distribution, Journey, StaffGroup
-from journeysim.units import NEVER, to_ticks
+from journeysim.utils.units import NEVER, to_ticks
 
 
 @dataclass(frozen=True)

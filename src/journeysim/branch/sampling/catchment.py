@@ -28,7 +28,7 @@ from journeysim.branch.sampling.arrivals import (
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import StructArray
 from journeysim.journey import Journey, RecordedArrivals
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 class DrawCache:

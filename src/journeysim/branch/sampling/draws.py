@@ -33,9 +33,9 @@ from journeysim.branch.sampling.durations import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.compiled import RULE_DRAWS_DTYPE, StructArray
-from journeysim.identity_key import IdentityKey, cache_by_identity
 from journeysim.journey import Distribution, Journey
-from journeysim.units import (
+from journeysim.utils.identity_key import IdentityKey, cache_by_identity
+from journeysim.utils.units import (
     MAX_DURATION_TICKS,
     NEVER,
     TICKS_PER_MINUTE,

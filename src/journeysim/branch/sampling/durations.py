@@ -16,9 +16,9 @@ import numpy as np
 from journeysim import compiled
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import DISTRIBUTION_DTYPE, Family, StructArray
-from journeysim.identity_key import IdentityKey
 from journeysim.journey import Distribution
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.identity_key import IdentityKey
+from journeysim.utils.units import FloatArray, IntArray
 
 NO_DURATION = -1
 """Distribution index that means no distribution."""

@@ -22,7 +22,7 @@ import numpy as np
 
 from journeysim import compiled
 from journeysim.compiled import KEY_DTYPE, Key, StructArray, WordArray
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 class ColumnArrays:

@@ -31,7 +31,7 @@ from journeysim.branch.theory.offered_load import (
     require_integer,
     require_non_negative,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 if TYPE_CHECKING:
     from journeysim.branch.theory.transient import (

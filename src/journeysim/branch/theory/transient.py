@@ -26,7 +26,7 @@ from journeysim.branch.theory.offered_load import (
     require_positive,
 )
 from journeysim.statistics import divide_or_nan
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 _TERMS_PER_BLOCK = 16
 """Number of series terms that `evolve` sums between two convergence checks."""

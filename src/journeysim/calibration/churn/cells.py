@@ -28,7 +28,7 @@ from journeysim.tables import (
     parse_month,
     parse_number,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 DAYS_PER_MONTH = 365.25 / 12
 PERIOD_MONTHS = {

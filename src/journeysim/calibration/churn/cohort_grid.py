@@ -25,7 +25,7 @@ from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import Cell, DataFileError, normalise_heading
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 CUMULATIVE_WORDS = r"cumul|累计|累积"
 _MEASURE_NAMES = {

@@ -11,7 +11,7 @@ from journeysim.calibration.churn.cells import is_missing_date, to_days
 from journeysim.calibration.churn.customer_tickets import normalise_ids
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 MAX_GAP_DAYS = 31
 """The longest time without a contract that is no departure."""

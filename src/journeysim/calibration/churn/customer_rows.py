@@ -36,7 +36,7 @@ from journeysim.tables import (
     normalise_heading,
     parse_number,
 )
-from journeysim.units import BoolArray, FloatArray
+from journeysim.utils.units import BoolArray, FloatArray
 
 _YES = r"1|true|t|yes|y|x|ja|wahr|是"
 _NO = r"0|false|f|no|n|nein|falsch|否"

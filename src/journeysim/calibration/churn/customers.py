@@ -42,12 +42,12 @@ from journeysim.calibration.churn.tenure_fit import RetentionFit, fit_retention
 from journeysim.calibration.churn.wait_ratio import WaitRatio
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.errors import InputError
-from journeysim.guesses import hint_at_arguments
 from journeysim.journey import accept_either_name
 from journeysim.language import gettext_noop, join_with_commas, lazy_format, translate_lazy
 from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
 from journeysim.tables import parse_date_order
 from journeysim.tables.labels import describe_spellings
+from journeysim.utils.guesses import hint_at_arguments
 
 _FLATTENED = gettext_noop(
     "Churn peaks when contracts end, which the model cannot represent, so it was spread evenly over "

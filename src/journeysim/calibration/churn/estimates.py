@@ -18,7 +18,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import LIFETIME_MONTHS, MAX_SPREAD, MONTHS_PER_YEAR
 from journeysim.statistics import estimate_mean, ratio_of_means
 from journeysim.tables.labels import choose_spellings
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _WIDE_RATIO = 1.4
 """The ratio between recorded and fitted churn above which they differ widely."""

@@ -16,7 +16,6 @@ import numpy as np
 
 from journeysim.answer import estimate_customers
 from journeysim.errors import InputError
-from journeysim.files import to_yaml, write_atomically
 from journeysim.journey import (
     choose_like,
     load_journey,
@@ -37,6 +36,7 @@ from journeysim.market import (
 )
 from journeysim.scenario import what_if
 from journeysim.tables.labels import fold_label
+from journeysim.utils.files import to_yaml, write_atomically
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.units import BoolArray, FloatArray
+from journeysim.utils.units import BoolArray, FloatArray
 
 _MAX_MONTHLY_HAZARD = 1.0
 

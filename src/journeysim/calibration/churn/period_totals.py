@@ -25,7 +25,7 @@ from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import Cell, format_short_list, normalise_heading
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 UNKNOWN_YEAR = 1904
 """The year given to months that are written without one."""

@@ -33,7 +33,7 @@ from journeysim.tables import (
     preview_rows,
 )
 from journeysim.tables.labels import choose_spellings, describe_spellings
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _NumberParser = Callable[[Cell], float | None]
 _SCALES = {r"万[户人]|[(（]万[)）]": 1e4, r"千[户人]|(?i:thousands)|[('’]000s?\b": 1e3, "‰": 1e-3}

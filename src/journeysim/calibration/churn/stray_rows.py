@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _MAX_MISSING_EVENTS = 10
 """Events expected beyond a day, above which the records cannot reach further if they have none.

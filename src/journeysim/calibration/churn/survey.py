@@ -27,7 +27,7 @@ from journeysim.experience import compile_experience, score_visits
 from journeysim.journey import Journey
 from journeysim.market import Behaviour
 from journeysim.tables.labels import fold_label
-from journeysim.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray
+from journeysim.utils.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray
 
 MIN_ANSWERS = 200
 """Number of ratings needed to fit an acceptable wait, overall or for one segment."""

@@ -11,7 +11,7 @@ import polars as pl
 
 from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.market import MAX_SPREAD, TenureCurve
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 POOR_FIT_THRESHOLD = 0.02
 """Gap between fitted and observed survival above which a fit is poor, unless chance explains the gap."""

@@ -17,7 +17,7 @@ from journeysim.calibration.churn.customer_tickets import CustomerTickets, norma
 from journeysim.calibration.estimation.likelihoods import Z_95
 from journeysim.market.customers.remembered_waits import CustomerMonths, WaitMemory, number_groups
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 _MAX_TENURE_STRATA = 120
 """Number of tenures at which a table's customers are compared, which limits the memory that a fit needs."""

@@ -16,7 +16,7 @@ from scipy import special
 from journeysim.calibration.estimation.likelihoods import Z_95, IntervalEstimate
 from journeysim.calibration.estimation.presence import encode_as_index
 from journeysim.journey import Span, format_ordinal, is_public_holiday, is_working_day, is_working_weekend
-from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, IntArray
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, IntArray
 
 HALF_HOUR_SLOTS = 96
 """Half hours in 48 hours. The hours after midnight count towards the day on which the branch opened."""

@@ -16,7 +16,7 @@ import polars as pl
 
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.calibration.estimation.no_shows import add_call_times
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 OTHER_TYPES = "other"
 """The name in a calling ratio for all the types of customer that it does not list."""

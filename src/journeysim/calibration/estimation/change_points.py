@@ -20,7 +20,7 @@ from journeysim.calibration.estimation.arrival_rates import (
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.units import FloatArray, IntArray, format_end_time, format_time
+from journeysim.utils.units import FloatArray, IntArray, format_end_time, format_time
 
 _MIN_DAYS = 5
 """Minimum number of days that a change must last."""

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from scipy import optimize, special
 
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 Z_95 = 1.959964
 """The 0.975 quantile of the standard normal distribution, for large-sample 95% confidence intervals."""

@@ -13,7 +13,7 @@ import polars as pl
 from scipy.ndimage import grey_closing, maximum_filter1d
 
 from journeysim.journey import Span, merge_overlapping_sets
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 DAY_S = 86_400
 STEP_S = 300

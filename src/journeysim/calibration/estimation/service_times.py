@@ -20,7 +20,7 @@ from journeysim.calibration.estimation.likelihoods import (
     fit_patience,
 )
 from journeysim.calibration.estimation.presence import BRIEF_GAP_S
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 ANY = ""
 """Key for all needs or segments that have no entry of their own."""

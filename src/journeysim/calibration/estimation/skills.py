@@ -13,7 +13,7 @@ from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE, Inter
 from journeysim.calibration.estimation.presence import assign_server_groups
 from journeysim.calibration.estimation.service_times import partition_by_size
 from journeysim.journey import MAX_NAME_LENGTH
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 _MIN_EXPECTED_SERVICES = 5
 """Expected number of services of a need at which a server's record shows whether they have the skill."""

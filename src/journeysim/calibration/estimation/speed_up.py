@@ -16,7 +16,7 @@ import polars as pl
 
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate
 from journeysim.journey import merge_overlapping_sets
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 _MAX_TIME_FACTOR, _MIN_TIME_FACTOR = 0.88, 0.1
 """Limits of a speed-up's multiplier. Service times vary nearly as much as the first between months."""

@@ -8,7 +8,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.presence import DAY_S
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 _MIN_NIGHT_S, _MAX_NIGHT_S = 8 * 3600, 22 * 3600
 _MIN_TIMESTAMPS = 20

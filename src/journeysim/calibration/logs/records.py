@@ -36,7 +36,6 @@ from journeysim.calibration.logs.ticket_rules import (
 )
 from journeysim.errors import AmbiguousInputError, InputError, Problem, suggest_name
 from journeysim.examples import resolve_records_file
-from journeysim.guesses import hint_at_arguments
 from journeysim.journey import (
     MAX_KINDS,
     get_holiday_name,
@@ -68,6 +67,7 @@ from journeysim.tables import (
     to_polars,
 )
 from journeysim.tables.labels import choose_spellings, describe_spellings
+from journeysim.utils.guesses import hint_at_arguments
 
 __all__ = ["Log", "QualityFinding", "read_files", "read_log"]
 

@@ -40,7 +40,7 @@ from journeysim.tables import (
     read_log_files,
     read_sheets,
 )
-from journeysim.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 ROSTER_LAYOUT = LogLayout(
     {**get_known_names("rosters"), **get_known_names("team column")},

@@ -19,10 +19,10 @@ from filelock import SoftFileLock, Timeout
 from pydantic import Field, ValidationError
 
 from journeysim.errors import InputError
-from journeysim.files import make_folder, make_write_error, write_atomically
 from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
+from journeysim.utils.files import make_folder, make_write_error, write_atomically
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
 _RESERVED_FILES = (SETTINGS_FILE, CUSTOM_NAMES_FILE, "behaviour.yaml")

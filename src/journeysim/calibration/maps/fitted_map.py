@@ -33,7 +33,6 @@ from journeysim.calibration.maps.map_values import (
 from journeysim.calibration.maps.queue_entries import build_queue_entry, build_speed_up_entries
 from journeysim.calibration.maps.usual_rosters import build_typical_rosters
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     LIMITATION_TEXTS,
     TRUST_TEXTS,
@@ -49,7 +48,8 @@ from journeysim.journey import (
 from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry, set_line
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
-from journeysim.units import FloatArray, format_time
+from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.units import FloatArray, format_time
 
 T = TypeVar("T")
 _COMMENT_WIDTH = 108

@@ -17,7 +17,7 @@ from journeysim.calibration.estimation.presence import (
 )
 from journeysim.journey import Span, format_weekdays_key, group_weekdays
 from journeysim.language import _
-from journeysim.units import IntArray, format_end_time, format_time
+from journeysim.utils.units import IntArray, format_end_time, format_time
 
 _MIN_HEADCOUNT_DIFFERENCE = 0.35
 """Minimum difference in mean headcount for a weekday to get its own roster."""

@@ -41,7 +41,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
 from journeysim.language import gettext_noop, join_names, lazy_format, list_translations
 from journeysim.statistics import Estimate, finite_or_none
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 COUNT, TOTAL = range(2)
 """Indices along the first axis of an array of sums: the denominator and the numerator of a mean."""

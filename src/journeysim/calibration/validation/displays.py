@@ -59,7 +59,7 @@ from journeysim.tables import (
     get_known_names,
     read_log_files,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 DISPLAY_LAYOUT = LogLayout(
     get_known_names("displays"), ("at",), "at", gettext_noop("the time at which the display was read")

@@ -20,7 +20,7 @@ from journeysim.calibration.validation.backtest import CUSTOMERS, GAVE_UP, WAIT_
 from journeysim.journey import Trust
 from journeysim.language import gettext_noop
 from journeysim.statistics import Estimate, ratio_of_means
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 MAX_RELATIVE_ERROR = 0.1
 """Largest relative error of a mean at which a map counts as accurate."""

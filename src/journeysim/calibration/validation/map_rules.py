@@ -8,7 +8,7 @@ from journeysim.calibration.estimation.no_shows import append_no_show_calls
 from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.estimation.speed_up import compute_speed_factors
 from journeysim.journey import Journey
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 def append_map_no_show_calls(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:

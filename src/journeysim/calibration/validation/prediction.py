@@ -30,7 +30,6 @@ from journeysim.calibration.validation.judgement import MapFitness, ValidityScop
 from journeysim.calibration.validation.log_kinds import CleanedRecords, LogKind, read_records
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.errors import InputError
-from journeysim.files import write_json
 from journeysim.journey import (
     Journey,
     Trust,
@@ -42,6 +41,7 @@ from journeysim.journey import (
 )
 from journeysim.language import lazy_format
 from journeysim.tables import DateOrder
+from journeysim.utils.files import write_json
 
 AnyVerdict = Verdict | CaseVerdict
 """Either verdict. Both have ``sentence``, ``advice``, ``trust``, ``fits``, ``measures`` and ``document``."""

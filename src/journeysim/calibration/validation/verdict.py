@@ -19,7 +19,7 @@ from journeysim.calibration.validation.judgement import (
 from journeysim.journey import format_date_range
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.statistics import finite_or_none
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _MINUTES_THRESHOLD_S = 120
 _MISSING_RULE_TEXTS = {

@@ -37,10 +37,10 @@ def animate(
     from journeysim.cli.terminal import choose_run_folder, print_notes, progress_bar, read_scenario
     from journeysim.cli.web_pages import bind_server, save_page, serve_in_browser
     from journeysim.errors import InputError
-    from journeysim.files import check_writable_file
     from journeysim.pages.server import PageServer
     from journeysim.report.drawing.sample import describe_replay
     from journeysim.running import Execution
+    from journeysim.utils.files import check_writable_file
 
     if file is not None:
         check_writable_file(file)

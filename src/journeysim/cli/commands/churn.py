@@ -93,8 +93,8 @@ def fit_churn(
 ) -> None:
     """Estimate churn from a bank's own tables of customers."""
     from journeysim import calibration
-    from journeysim.files import check_writable_file
     from journeysim.market import DEFAULT_PRESET
+    from journeysim.utils.files import check_writable_file
 
     check_writable_file(output)
     if output.suffix not in (".yaml", ".yml"):

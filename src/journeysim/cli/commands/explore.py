@@ -62,8 +62,8 @@ def explore(
     from journeysim.cli.web_pages import bind_server, serve_in_browser
     from journeysim.explore import Explorer
     from journeysim.explore.live import LivePage
-    from journeysim.files import check_writable_file
     from journeysim.pages.server import PageServer
+    from journeysim.utils.files import check_writable_file
 
     if file is not None:
         check_writable_file(file)

@@ -83,7 +83,7 @@ def new(
     ] = None,
 ) -> None:
     """Create a map of your own branch and a first what-if scenario."""
-    from journeysim.files import check_writable_folder
+    from journeysim.utils.files import check_writable_folder
 
     if example == "":
         examples(lang)
@@ -131,7 +131,7 @@ def _format_example_list() -> str:
 
     Within a kind, examples in the current language come first, unless it is English.
     """
-    from journeysim.text_tables import format_labelled
+    from journeysim.utils.text_tables import format_labelled
 
     def is_foreign(file: Path) -> bool:
         return get_language() != "en" and read_language_setting(file) != get_language()
@@ -174,7 +174,7 @@ def _find_example(name: str) -> Path:
 
 def _copy_example(example: Path, folder: Path, lang: Language | None) -> None:
     """Copy a built-in example with all its files. `journeysim examples` lists them."""
-    from journeysim.files import make_folder, write_atomically
+    from journeysim.utils.files import make_folder, write_atomically
 
     copies = [folder / file.relative_to(SHIPPED_DIR) for file in collect_referenced_files(example)]
     for copy in copies:

@@ -158,7 +158,7 @@ def fit(
     from journeysim.calibration import maps_from_log, parse_date_argument
     from journeysim.cli.terminal import print_notes, show_stages
     from journeysim.cli.texts.records import format_fit
-    from journeysim.files import check_writable_file
+    from journeysim.utils.files import check_writable_file
 
     if not logs and not customers:
         raise InputError.at(lazy_format("LOG"), "a log file or --customers FILE is required")
@@ -310,9 +310,9 @@ def backtest(
     )
     from journeysim.cli.terminal import progress_bar
     from journeysim.cli.texts.records import format_case_validation, format_validation
-    from journeysim.files import check_writable_folder, make_folder
     from journeysim.journey import load_journey
     from journeysim.report import plot_backtest, plot_case_backtest, save_figure
+    from journeysim.utils.files import check_writable_folder, make_folder
 
     folder = journey.parent if out is None else out
     check_writable_folder(folder)

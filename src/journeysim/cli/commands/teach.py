@@ -51,8 +51,8 @@ def teach(
     A lesson compares two versions of a branch that have the same customers.
     """
     from journeysim.cli.terminal import print_notes, progress_bar, warn_unused_variants
-    from journeysim.files import check_writable_file
     from journeysim.teach import FIRST_LESSON, load_lessons
+    from journeysim.utils.files import check_writable_file
 
     if file is not None:
         check_writable_file(file)

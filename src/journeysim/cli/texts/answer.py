@@ -29,7 +29,7 @@ from journeysim.language import (
     translate_name,
 )
 from journeysim.running import EARLIER_VERSION_NOTE
-from journeysim.text_tables import (
+from journeysim.utils.text_tables import (
     COLUMN_GAP,
     DEFAULT_WIDTH,
     DataTable,

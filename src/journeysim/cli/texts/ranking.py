@@ -10,8 +10,8 @@ from journeysim.language import _, gettext_noop, join_messages, join_names, lazy
 from journeysim.review.summary import describe_limitations, describe_trust_levels
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
-from journeysim.text_tables import DataTable, format_labelled, wrap_text
-from journeysim.units import format_duration
+from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.units import format_duration
 
 
 def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:

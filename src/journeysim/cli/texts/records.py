@@ -37,8 +37,8 @@ from journeysim.language import (
 from journeysim.review.summary import describe_edit_conflicts, format_dated_change
 from journeysim.statistics import Estimate
 from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
-from journeysim.text_tables import DataTable, truncate, wrap_text
-from journeysim.units import FloatArray
+from journeysim.utils.text_tables import DataTable, truncate, wrap_text
+from journeysim.utils.units import FloatArray
 
 _STAFF_EFFECT_THRESHOLD = 0.1
 """The relative day-to-day variation in the wait above which it matters who is on duty."""

@@ -63,7 +63,7 @@ from journeysim.search import (
 )
 from journeysim.search.findings import find_other_candidates
 from journeysim.statistics import CONFIDENCE, to_interval_tuple
-from journeysim.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 
 _MAX_ROWS = 10
 """The maximum number of rows in the table below an answer. ``--details`` prints all rows."""

@@ -24,7 +24,7 @@ from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.cli.texts.answer import format_small_sample_warning, format_split_table
 from journeysim.errors import InputError
 from journeysim.language import _, translate_name
-from journeysim.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
+from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 _ALL = "all"
 _MAX_LINES = 99

@@ -17,7 +17,7 @@ from journeysim.cli.texts.answer import (
 from journeysim.cli.texts.tables import TableRequest
 from journeysim.errors import format_command, format_report_hint
 from journeysim.language import _
-from journeysim.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 
 
 def format_comparison(comparison: VariantComparison, width: int, request: TableRequest) -> str:

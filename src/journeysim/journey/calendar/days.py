@@ -38,7 +38,7 @@ from journeysim.journey.yaml.scalars import (
 )
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
-from journeysim.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 """Pattern for a day key: any text except a time of day, because a map can define its own day names."""

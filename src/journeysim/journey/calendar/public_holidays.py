@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 from zoneinfo import TZPATH
 
 from journeysim.language import get_language
-from journeysim.units import REFERENCE_MONDAY
+from journeysim.utils.units import REFERENCE_MONDAY
 
 if TYPE_CHECKING:
     from holidays import HolidayBase

@@ -17,7 +17,7 @@ import polars as pl
 
 from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
 from journeysim.tables import CountGrid
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]
 """Counts by day and by minute after midnight. Minutes from 1440 on are in the next morning."""

@@ -12,7 +12,7 @@ from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_val
 from journeysim.journey.checks.own_shifts import is_shut_down
 from journeysim.journey.schema.model import Journey
 from journeysim.tables import Span
-from journeysim.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 
 def get_channel_hours(journey: Journey, channel: str, day: date) -> OpeningHours | None:

@@ -39,7 +39,7 @@ from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import Span, parse_loose_date
-from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
+from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 MAX_PER_HOUR = 100_000
 """Maximum arrivals per hour, including all factors. More is a typing error and would take hours to simulate.

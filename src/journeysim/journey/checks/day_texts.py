@@ -28,7 +28,7 @@ from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list
 from journeysim.journey.checks.workload import list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, get_language, gettext_noop, join_with_commas, lazy_format
-from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS, format_time
 
 GroupKey = TypeVar("GroupKey", bound=Hashable)
 

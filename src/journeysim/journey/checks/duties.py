@@ -28,7 +28,7 @@ from journeysim.journey.checks.own_shifts import (
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop
 from journeysim.tables import Span
-from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY
 
 
 class Duty(NamedTuple):

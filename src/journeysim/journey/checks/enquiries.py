@@ -8,7 +8,7 @@ from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.checks.routes import RuleShare, build_routing_matrix, iter_rule_shares
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
-from journeysim.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 _ROUNDS = 50
 """The number of successive steps over which a file or an enquiry is followed."""

@@ -18,7 +18,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, StaffGroup, StaffMemberId
 from journeysim.journey.schema.shift_work import Shift
 from journeysim.tables import Span
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 MAX_CLOSED_DAYS = 31
 """Assumption: if the branch is closed for longer than this, its back office and its channels close too."""

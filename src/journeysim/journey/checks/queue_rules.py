@@ -11,7 +11,7 @@ from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
-from journeysim.units import MINUTES_PER_DAY, format_end_time
+from journeysim.utils.units import MINUTES_PER_DAY, format_end_time
 
 
 def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) -> tuple[str, ...]:

@@ -19,7 +19,7 @@ from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.shift_work import Shift
 from journeysim.journey.yaml.reader import Loc
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 _DAY = timedelta(days=1)
 _OWN_SHIFTS_HINT = gettext_noop(

@@ -16,7 +16,6 @@ from typing import Any, NamedTuple
 import numpy as np
 import yaml
 
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey.checks.outcomes import (
     flag_needs_reaching_outcomes,
     iter_reachable_rules,
@@ -28,7 +27,8 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule
 from journeysim.language import _
-from journeysim.units import FloatArray
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import FloatArray
 
 _TOLERANCE = 1e-6
 """Shares that differ by less than this are treated as equal."""

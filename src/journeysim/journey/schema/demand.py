@@ -12,7 +12,6 @@ from typing import Annotated, Self
 import numpy as np
 from pydantic import Field, PrivateAttr
 
-from journeysim.identity_key import EqualByContent
 from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, StepFunction, get_value_for_date
 from journeysim.journey.schema.distributions import Distribution, DistributionBase, Lateness
 from journeysim.journey.yaml.scalars import (
@@ -32,7 +31,8 @@ from journeysim.journey.yaml.scalars import (
 )
 from journeysim.language import gettext_noop
 from journeysim.tables import CountGrid, DateOrder
-from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
+from journeysim.utils.identity_key import EqualByContent
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 
 @dataclass(frozen=True, eq=False)

@@ -11,7 +11,6 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PrivateAttr, Strict
 
-from journeysim.identity_key import cache_by_identity
 from journeysim.journey.calendar.days import (
     Calendar,
     DayKey,
@@ -56,7 +55,8 @@ from journeysim.journey.yaml.scalars import (
 )
 from journeysim.language import gettext_noop
 from journeysim.tables import Span, is_weekday_placeholder
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import MINUTES_PER_DAY
 
 _DAYS_PER_WEEK = 7
 

@@ -45,7 +45,7 @@ from journeysim.journey.yaml.scalars import (
 )
 from journeysim.language import gettext_noop
 from journeysim.tables import Span
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 _STATUTORY_BREAKS_MIN = ((540, 45), (360, 30))
 """Pairs of (minutes worked, required break in minutes) under German law, which is typical of most countries.

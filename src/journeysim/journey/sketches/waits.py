@@ -11,7 +11,7 @@ from journeysim.journey import RESEARCH_KEYS
 from journeysim.language import _, lazy_format, translate_plural
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.model import Link, Note, Sketch, Step, WrittenDuration, add_durations
-from journeysim.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
 _MAX_QUEUE_MIN = 60

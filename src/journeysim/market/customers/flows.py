@@ -23,7 +23,7 @@ from functools import cached_property
 import numpy as np
 
 from journeysim.market.customers.state import OURS, State
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 RETAINED_COHORT = -1
 """Index of the cohort that has been with our bank since the start of the horizon."""

@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from journeysim.market.parameters.state_schema import CustomerState
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 JOINED, RETAINED = 0, 1
 """The cohorts of `Members.expected`: those who joined during the horizon, and today's customers."""

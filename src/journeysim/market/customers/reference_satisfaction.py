@@ -13,7 +13,7 @@ from journeysim.market.customers.satisfaction import (
 )
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.parameters.behaviour import Behaviour
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 
 def update_reference_satisfaction(

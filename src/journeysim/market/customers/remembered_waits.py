@@ -18,7 +18,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 LATEST_VISIT_WEIGHT = 0.3
 """Weight of the latest visit in the remembered wait. It is part of the definition of the hazard ratio."""

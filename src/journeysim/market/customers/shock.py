@@ -14,7 +14,7 @@ from dataclasses import replace
 import numpy as np
 
 from journeysim.market.customers.state import State
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 HALF_LIFE_MONTHS = 3
 CHURN_EFFECT = 0.8

@@ -14,7 +14,7 @@ from journeysim.market.dynamics.bank_choice import BankChoiceSet
 from journeysim.market.dynamics.moves import build_churn_choice_model
 from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.retention.programmes import ProgrammeEffects
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ import numpy as np
 from journeysim.branch import SimulatedDays, merge_names
 from journeysim.market.customers.flows import CustomerFlows, merge_our_cohorts
 from journeysim.market.customers.state import OURS, State
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 class EndedCases(NamedTuple):

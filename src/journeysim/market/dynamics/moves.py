@@ -37,7 +37,7 @@ from journeysim.market.retention.churn import (
 )
 from journeysim.market.retention.programmes import ProgrammeEffects, record_movers
 from journeysim.market.word_of_mouth import has_market_rule
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 
 @dataclass(frozen=True)

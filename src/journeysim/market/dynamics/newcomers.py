@@ -6,7 +6,7 @@ import numpy as np
 
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.retention.programmes import ProgrammeEffects
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 CHOICES = ("word_of_mouth", "general_impression", "size", "convenience", "win_back", "referral")
 """The ways of choosing. They follow `enum Choice` in customer_moves.c, whose last one is split in two."""

@@ -14,7 +14,7 @@ from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.moves import BankMoves, ChurnChoiceModel
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)

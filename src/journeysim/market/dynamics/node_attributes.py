@@ -11,7 +11,7 @@ from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
 from journeysim.market.settings import Market
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 NOT_GIVEN = -1
 

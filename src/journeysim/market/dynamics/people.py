@@ -12,7 +12,7 @@ from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import NOT_GIVEN, find_node_attributes
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.settings import Bank, Market
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)

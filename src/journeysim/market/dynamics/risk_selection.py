@@ -21,7 +21,7 @@ import numpy as np
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.customers.state import OURS
 from journeysim.market.retention.churn import FIRST_VOLUNTARY
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 # These two rates suit the city branch. They are chosen for the precision of the results.
 RISK_FADING = 0.1

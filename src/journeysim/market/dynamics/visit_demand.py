@@ -17,11 +17,11 @@ from journeysim.branch import (
     shift_visits_to_open_days,
 )
 from journeysim.branch.demand.demand_shift import count_out_of_hours_visits
-from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 from journeysim.journey.checks.own_shifts import count_days_to_reopening
 from journeysim.market.settings import MarketBranch, TimelineMonth
-from journeysim.units import FloatArray
+from journeysim.utils.identity_key import IdentityKey
+from journeysim.utils.units import FloatArray
 
 _MIN_MISSED_SHARE = 1e-6
 DESCRIPTIVE_MAP_KEYS = "journey description currency language words labels"

@@ -16,7 +16,7 @@ from journeysim.market.customers.remembered_waits import CustomerMonths, Tickets
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.banks import SimulatedBranch
 from journeysim.market.retention.churn import FIRST_VOLUNTARY, ChurnCalibration
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 MATCHING_MONTHS = 6
 """Number of warm-up months in which waits are recorded, before the strength is held fixed."""

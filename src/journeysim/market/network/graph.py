@@ -18,8 +18,8 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, market_loops
-from journeysim.identity_key import EqualByContent
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.identity_key import EqualByContent
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 MAX_NETWORK_SIZE = 2**30
 """Maximum number of people in a network, so that a person's number and a flag fit into 32 bits."""

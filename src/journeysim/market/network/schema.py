@@ -25,7 +25,7 @@ from journeysim.market.network.graph import (
     scale_free,
     small_world,
 )
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 MAX_MEAN_TIES = 1000
 """Maximum mean number of ties per person: several times what people maintain (Dunbar 1992: about 150)."""

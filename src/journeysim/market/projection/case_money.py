@@ -13,7 +13,7 @@ from journeysim.journey import Journey, has_outcome_values
 from journeysim.market.customers.state import OURS
 from journeysim.market.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _DAYS_PER_MONTH = 365.25 / MONTHS_PER_YEAR
 

@@ -8,7 +8,7 @@ from journeysim.market.customers.satisfaction import compute_complaint_share
 from journeysim.market.money import NPV_MONTHS, extrapolate_rates
 from journeysim.market.projection.records import COMPLAINT_KINDS
 from journeysim.market.projection.replication import Projection
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 COMPLAINT_COST = "complaint_cost_3_years"
 """The metric that holds the part of the NPV which is due to complaints."""

@@ -15,7 +15,7 @@ from journeysim.market.dynamics.people import PopulationLayout
 from journeysim.market.dynamics.scored_banks import ScoredBank, ScoreSample
 from journeysim.market.projection.month import REPUTATION_PER_SCORE
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 _HISTORY_VISITS = 12
 """Number of past visits per person. With a step of 0.3 per visit, about 1% of the initial opinion remains."""

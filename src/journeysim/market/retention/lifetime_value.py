@@ -27,7 +27,7 @@ from journeysim.market.retention.state_outlook import (
 )
 from journeysim.market.retention.tenure import LIFETIME_MONTHS
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 if TYPE_CHECKING:
     from journeysim.market.projection.replication import Projection

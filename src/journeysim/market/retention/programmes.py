@@ -19,7 +19,7 @@ from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.settings import CALIBRATION_MONTHS, Market, count_whole_months
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 if TYPE_CHECKING:
     from journeysim.market.dynamics.option_state import OptionState

@@ -16,7 +16,7 @@ from journeysim.market.money import NPV_MONTHS
 from journeysim.market.parameters.state_schema import CustomerState
 from journeysim.market.retention.states import compute_switching_hazard
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 if TYPE_CHECKING:
     from journeysim.market.projection.replication import Projection

@@ -26,7 +26,7 @@ from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.market.parameters.state_schema import CustomerState
 from journeysim.market.retention.churn import FIRST_VOLUNTARY, compute_contagion, compute_hazards
 from journeysim.market.settings import CALIBRATION_MONTHS, MONTHS_PER_YEAR, Market
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 if TYPE_CHECKING:
     from journeysim.market.dynamics.option_state import OptionState

@@ -26,7 +26,7 @@ from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 LIFETIME_MONTHS = 60 * MONTHS_PER_YEAR
 """Assumption: after this tenure, customers leave at the average rate of all customers."""

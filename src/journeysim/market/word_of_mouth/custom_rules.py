@@ -12,7 +12,7 @@ from journeysim.branch import DrawId, OwnRules, RandomStreams
 from journeysim.errors import RuleError
 from journeysim.language import lazy_format
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 T = TypeVar("T")
 _MAX_HOPS = 1000

@@ -22,7 +22,7 @@ from journeysim.market.customers.shock import shock_customers
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, MarketMonth, StoryBatch
 from journeysim.market.word_of_mouth.reputation import Broadcast
 from journeysim.market.word_of_mouth.stories import compute_audience_sizes
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)

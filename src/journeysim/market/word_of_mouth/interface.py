@@ -19,7 +19,7 @@ from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.stories import VisitStories, sample_recipients
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 Integers = NDArray[np.signedinteger[Any]]
 NO_EVENT = -1

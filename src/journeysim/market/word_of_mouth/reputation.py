@@ -22,7 +22,7 @@ from journeysim.market.customers.satisfaction import VisitReaction, Visits
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import ReputationRules
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, StoryBatch
-from journeysim.units import BoolArray, IntArray
+from journeysim.utils.units import BoolArray, IntArray
 
 
 @dataclass(frozen=True)

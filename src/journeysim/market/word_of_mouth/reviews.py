@@ -29,7 +29,7 @@ import numpy as np
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.word_of_mouth_schema import UNCHANGED, GoodAndBad, ReviewsForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 ReviewEditor = Callable[[IntArray, IntArray, FloatArray], FloatArray]
 """A function that takes (person, bank, stars) of new reviews and returns their adjusted stars."""

@@ -21,7 +21,7 @@ from journeysim.report.drawing.formats import (
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario import Option, Scenario
-from journeysim.tones import Tone
+from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (
     ("wait_mean_min", gettext_noop("wait {change}"), format_duration),

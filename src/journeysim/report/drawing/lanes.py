@@ -57,8 +57,8 @@ from journeysim.report.drawing.shapes import (
     stack_texts,
     wrap_to_width,
 )
-from journeysim.tones import BETTER, WORSE
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.tones import BETTER, WORSE
+from journeysim.utils.units import MINUTES_PER_DAY
 
 SMALL_FONT, LANE_FONT = Font(7.5), Font(9, bold=True)
 _NOTE_FONT = Font(8.5)

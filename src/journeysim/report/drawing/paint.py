@@ -31,7 +31,7 @@ from journeysim.report.drawing.shapes import (
 )
 from journeysim.report.fonts import list_font_families
 from journeysim.report.style import OwnFigure, quiet_style, use_own_style
-from journeysim.tones import BAD_COLOUR, BASELINE_COLOUR, OPTION_COLOUR
+from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, OPTION_COLOUR
 
 _BACKGROUND = "#FFFFFF"
 # Dark enough for white text. In greyscale, stages can still be identified by position and name.

@@ -16,7 +16,7 @@ from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.tally import PART_KINDS, Part, Tally
 from journeysim.statistics import Estimate, estimate_mean
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _METRICS = ("service_mean_min", "wait_mean_min", "wait_p90_min", "score_mean")
 

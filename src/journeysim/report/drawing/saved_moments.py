@@ -23,7 +23,7 @@ from journeysim.experience import (
 )
 from journeysim.experience.outcomes import score_notice
 from journeysim.journey import BUILT_IN_OUTCOMES, Distribution, Journey, parse_time_limit
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 _STREAMS = RandomStreams(0, 0)
 _ENDS = pl.col("case_outcome").is_not_null()

@@ -19,7 +19,7 @@ from matplotlib.textpath import text_to_path
 
 from journeysim.report.fonts import list_font_families, make_font
 from journeysim.report.sheet import wrap_lines
-from journeysim.tones import BETTER, WORSE
+from journeysim.utils.tones import BETTER, WORSE
 
 
 @dataclass(frozen=True)

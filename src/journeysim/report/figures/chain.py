@@ -26,7 +26,7 @@ from journeysim.report.figures.chain_content import ChainContent
 from journeysim.report.fonts import describe_missing_fonts, list_font_families, make_font
 from journeysim.report.sheet import encode_svg, wrap_lines
 from journeysim.report.style import OwnFigure, use_own_style
-from journeysim.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _SOFT, _PALE = "#5c6874", "#e9edf1"
 _NO_TONE = Tone("", _SOFT, _PALE, "#c9d0d7", "")

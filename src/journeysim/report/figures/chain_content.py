@@ -23,7 +23,7 @@ from journeysim.answer.short.table import AnswerRow
 from journeysim.language import _, get_language, gettext_noop, join_sentences, use_language
 from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.scenario import find_option_effect
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _HEADINGS = {
     "waiting": (gettext_noop("They wait less"), gettext_noop("They wait longer")),

@@ -30,7 +30,7 @@ from journeysim.report.sheet import (
     select_estimates,
     wrap_label,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 Curves = Mapping[str, Sequence[FloatArray]]
 """Months, means, and lower and upper confidence bounds, keyed by the name of each line."""

@@ -37,7 +37,7 @@ from journeysim.report.sheet import (
 )
 from journeysim.report.style import COLOURS
 from journeysim.statistics import estimate_mean
-from journeysim.units import FloatArray, IntArray, format_time
+from journeysim.utils.units import FloatArray, IntArray, format_time
 
 if TYPE_CHECKING:
     from journeysim.calibration import CaseVerdict, Verdict

@@ -34,7 +34,7 @@ from journeysim.report.sheet import (
     select_estimates,
     wrap_label,
 )
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 _NO_MARKET = "the scenario has no market"
 

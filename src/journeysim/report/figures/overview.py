@@ -28,7 +28,7 @@ from journeysim.report.sheet import (
     open_figure,
     wrap_label,
 )
-from journeysim.tones import OPTION_COLOUR
+from journeysim.utils.tones import OPTION_COLOUR
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")

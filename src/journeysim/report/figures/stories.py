@@ -25,8 +25,8 @@ from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.scenario import Option
-from journeysim.tones import BETTER, WORSE
-from journeysim.units import FloatArray
+from journeysim.utils.tones import BETTER, WORSE
+from journeysim.utils.units import FloatArray
 
 _SIGNS = {"bad": -1, "good": 1}
 _UNEXPOSED_COLOUR = "#D5D8DC"

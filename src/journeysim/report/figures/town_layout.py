@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 _SMOOTHING_STEPS = 40
 _LEAF_GROUP_SIZE = 8

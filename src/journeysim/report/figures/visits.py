@@ -43,8 +43,8 @@ from journeysim.report.sheet import (
     wrap_label,
 )
 from journeysim.report.style import COLOURS
-from journeysim.text_tables import measure_display_width
-from journeysim.tones import BAD_COLOUR
+from journeysim.utils.text_tables import measure_display_width
+from journeysim.utils.tones import BAD_COLOUR
 
 _WAIT_BINS = 10
 """Number of quantile bins for the visits that had to wait."""

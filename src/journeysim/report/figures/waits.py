@@ -14,7 +14,7 @@ from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, create_panels, open_figure
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit

@@ -41,7 +41,7 @@ from journeysim.report.html.chain_parts import (
     qualify,
 )
 from journeysim.report.html.page_charts import Bar, BarChart, lay_out_lines
-from journeysim.units import HALF_HOUR_MIN, format_time
+from journeysim.utils.units import HALF_HOUR_MIN, format_time
 
 _MAX_HOUR_LABELS = 10
 _MIN_VISITS_FRACTION = 0.1

@@ -10,7 +10,7 @@ from journeysim.answer import OptionResult, Scorecard, add_full_stop, format_nam
 from journeysim.answer.short.answer import rank_rows
 from journeysim.language import _, translate_name
 from journeysim.report.html.page_charts import BarChart, LineChart, Series
-from journeysim.tones import SEVERAL_OPTION_COLOURS
+from journeysim.utils.tones import SEVERAL_OPTION_COLOURS
 
 MAX_DIFFERENT_OPTIONS = 3
 """The number of options that a chart shows besides the baseline and the recommended option."""

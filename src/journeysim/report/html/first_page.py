@@ -31,7 +31,7 @@ from journeysim.report.figures.chain_content import build_chain_content, has_cha
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
 from journeysim.report.html.result_picture import ResultPicture, build_result_picture
 from journeysim.roster.tables import WallRoster, build_wall_roster
-from journeysim.text_tables import DataTable, measure_display_width
+from journeysim.utils.text_tables import DataTable, measure_display_width
 
 _MAX_CHANGES = 3
 """Number of an option's changes that the first page describes."""

@@ -12,7 +12,7 @@ from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
 from journeysim.report.sheet import encode_svg
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 
 @dataclass(frozen=True)

@@ -34,8 +34,8 @@ from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure
 from journeysim.scenario import Scenario
-from journeysim.text_tables import DataTable, truncate
-from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
+from journeysim.utils.text_tables import DataTable, truncate
+from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 
 _MAX_ROWS = 30
 _MAX_TEXT_LENGTH = 240

@@ -30,7 +30,6 @@ from journeysim.answer import (
 )
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.tables.summaries import drop_repeated_notes
-from journeysim.files import write_atomically
 from journeysim.language import (
     Language,
     _,
@@ -58,7 +57,8 @@ from journeysim.report.html.page_sections import (
 from journeysim.report.html.variant_report import render_variant_page
 from journeysim.running import get_run_header
 from journeysim.scenario import to_yaml
-from journeysim.tones import SEVERAL_OPTION_COLOURS
+from journeysim.utils.files import write_atomically
+from journeysim.utils.tones import SEVERAL_OPTION_COLOURS
 
 MIN_OPTIONS_FOR_OVERVIEW = 6
 """Minimum number of non-baseline options for the overview of how many raise or lower each metric."""

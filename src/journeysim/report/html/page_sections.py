@@ -26,7 +26,7 @@ from journeysim.language import _, get_language, gettext_noop, translate_lazy, t
 from journeysim.market import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 MAX_LISTED_OPTIONS = 100
 """Maximum number of options in the report's lists and tables."""

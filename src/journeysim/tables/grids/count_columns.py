@@ -17,7 +17,7 @@ from journeysim.tables.column_names import (
 )
 from journeysim.tables.plain_text import BLANK_MARKERS, format_short_list
 from journeysim.tables.spreadsheets import Cell
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 Columns = Mapping[str, Sequence[Cell]]
 """The cells of equal-length columns, by heading."""

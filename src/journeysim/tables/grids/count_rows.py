@@ -23,7 +23,7 @@ from journeysim.tables.column_names import find_longest_word, get_known_names, n
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 Cells = Sequence[Cell]
 RowTimes = Mapping[int, tuple[date, int]]

@@ -36,7 +36,7 @@ from journeysim.tables.grids.count_rows import (
 from journeysim.tables.plain_text import NULL_MARKERS, format_short_list
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Sheet, format_cell, preview_rows, to_rows_and_columns
-from journeysim.units import MINUTES_PER_DAY, format_time
+from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
 _LAYOUT_HINT = gettext_noop(
     "put times of day in rows and weekdays (such as mon) or dates in columns, or the other way round; or "

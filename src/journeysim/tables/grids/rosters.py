@@ -33,7 +33,7 @@ from journeysim.tables.grids.count_tables import CountGrid, RosterRow, find_coun
 from journeysim.tables.grids.roster_teams import find_row_teams
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Cell, Sheet, format_cell, preview_rows, to_rows_and_columns
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 OnDuty = dict[date, dict[int, float]]
 _TIME = rf"(?:(?:{'|'.join(PARTS_OF_DAY)}) ?)?\d{{1,2}}(?:[:.\uff1a点](?:\d\d|半)|点)?(?: ?[AaPp][Mm]\b)?"

@@ -28,7 +28,7 @@ from journeysim.tables.timestamps import (
     parse_durations_with_units,
     parse_times,
 )
-from journeysim.units import BoolArray
+from journeysim.utils.units import BoolArray
 
 RARE_SHARE, FREQUENT_SHARE = 0.03, 0.1
 """A rule holds if violations are rarer than the first share, and fails if they exceed the second."""

@@ -27,7 +27,7 @@ from journeysim.tables.logs.cell_roles import (
     share_true,
 )
 from journeysim.tables.timestamps import DURATION_UNITS, parse_durations
-from journeysim.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray
 
 _SAMPLE_ROWS = 2500
 """Number of rows, earliest first, on which mappings are compared."""

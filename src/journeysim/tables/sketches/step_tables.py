@@ -24,7 +24,7 @@ from journeysim.tables.sketches.model import (
 )
 from journeysim.tables.sketches.next_steps import parse_next
 from journeysim.tables.sketches.values import find_unit_min, parse_duration
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 MAX_STEPS = 200
 _HEADER_ROWS = 50

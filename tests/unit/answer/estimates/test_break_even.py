@@ -15,12 +15,12 @@ from journeysim.answer import Scorecard
 from journeysim.answer.estimates.break_even import BreakEven
 from journeysim.answer.wording.break_evens import describe_break_even
 from journeysim.cli.texts.answer import format_answer
-from journeysim.files import to_yaml
 from journeysim.journey import to_current_path
 from journeysim.language import use_language
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.report.html.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.utils.files import to_yaml
 
 CALL = {"win_back": 0.4, "cost_each": 50}
 REVIEWS = {"reviews": {"posted": 0.5, "per_star": 1, "half_life_months": 3}}

@@ -25,7 +25,7 @@ from journeysim.language import use_language
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
-from journeysim.text_tables import DataTable
+from journeysim.utils.text_tables import DataTable
 
 SERVED = "served_fraction"
 

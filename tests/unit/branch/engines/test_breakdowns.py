@@ -11,7 +11,7 @@ from tests.support.branch.days import bounds, changed, make_journey, simulate_si
 from tests.support.branch.worked_days import counter, rows, times
 
 from journeysim.branch import NONE, GroupSum, ServerSchedule, SimulatedDays, compute_metrics
-from journeysim.units import TICKS_PER_MINUTE, to_ticks
+from journeysim.utils.units import TICKS_PER_MINUTE, to_ticks
 
 EVERY_TWENTY = {"uptime": {"constant": "20 min"}, "repair": {"constant": "5 min"}}
 AT_RANDOM = {

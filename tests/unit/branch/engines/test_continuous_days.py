@@ -20,7 +20,7 @@ from journeysim.branch import (
     simulate_batches,
 )
 from journeysim.journey import Journey
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 ALWAYS = {"open": "00:00", "close": "24:00"}
 

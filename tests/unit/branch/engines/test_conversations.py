@@ -23,7 +23,7 @@ from tests.support.branch.days import make_journey, simulate_test_batches, with_
 import journeysim
 from journeysim.branch import ENGINES, BranchHandle, OwnRules, StepOutcome, VisitSoFar
 from journeysim.journey import Journey
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 
 def describe_day(journey: Journey, engine: str, rules: OwnRules | None = None) -> str:

@@ -18,7 +18,7 @@ from tests.support.branch.worked_days import OPENS, by_segment, counter, rows, t
 
 from journeysim.branch import OwnRules, SimulatedDays, StepOutcome, VisitSoFar, compute_metrics
 from journeysim.journey import build_extra_wait_changes
-from journeysim.units import TICKS_PER_MINUTE, to_minutes
+from journeysim.utils.units import TICKS_PER_MINUTE, to_minutes
 
 
 def patience(minutes: float) -> dict[str, str]:

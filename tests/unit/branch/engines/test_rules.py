@@ -13,7 +13,7 @@ from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, cou
 
 from journeysim.branch import LEAVE, NONE, StepOutcome, compile_map
 from journeysim.errors import RouteError
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 
 class TestOrderOfEvents:

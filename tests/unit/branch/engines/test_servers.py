@@ -9,7 +9,7 @@ from tests.support.branch.days import changed, make_journey, simulate_single_bat
 from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
 from journeysim.branch import GroupSum, compute_metrics
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 
 def with_wrap_up(**changes: Any) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from tests.support.branch.days import BUSY, MONDAY, changed, compile_plan, make_
 from journeysim.branch import LEAVE, Rank, ServerSchedule, list_open_days, simulate_replication
 from journeysim.branch.model.routing import RENEGED_SITUATION
 from journeysim.journey import Journey
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 TUESDAY, SATURDAY = date(2027, 1, 5), date(2027, 1, 9)
 

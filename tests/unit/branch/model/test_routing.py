@@ -10,7 +10,7 @@ from tests.support.branch.days import MONDAY, changed, compile_plan, make_journe
 
 from journeysim.branch import LEAVE
 from journeysim.branch.model.routing import RENEGED_SITUATION
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 NAMES = ["hub", "a", "b", "c"]
 HUB, A, B, C = range(4)

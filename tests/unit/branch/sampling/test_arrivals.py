@@ -10,7 +10,7 @@ from tests.support.branch.days import BUSY, changed, make_journey, one_queue, si
 
 from journeysim.branch import ArrivalArrays, hash_name
 from journeysim.branch.sampling.arrivals import count_row_copies
-from journeysim.units import TICKS_PER_MINUTE, to_ticks
+from journeysim.utils.units import TICKS_PER_MINUTE, to_ticks
 
 HOUR = to_ticks(60)
 

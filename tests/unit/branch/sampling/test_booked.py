@@ -12,7 +12,7 @@ from tests.support.branch.days import MONDAY, changed, make_journey, simulate_si
 from tests.support.branch.worked_days import counter
 
 from journeysim.branch import OUTCOMES, SimulatedDays, list_open_days, simulate_replication
-from journeysim.units import TICKS_PER_MINUTE, to_ticks
+from journeysim.utils.units import TICKS_PER_MINUTE, to_ticks
 
 
 def booked(

@@ -13,7 +13,7 @@ from tests.support.market.small_markets import SMALL
 from journeysim.branch import ArrivalArrays, BranchCustomers, Catchment, RandomStreams, list_open_days
 from journeysim.branch.sampling.catchment import DrawCache, PotentialVisits
 from journeysim.branch.simulate import split_into_batches
-from journeysim.units import to_minutes
+from journeysim.utils.units import to_minutes
 
 STREAMS = RandomStreams(3, 1)
 PEOPLE = 600

@@ -10,7 +10,7 @@ from scipy import stats
 from tests.support.branch.days import make_journey, one_queue, simulate_single_batch
 
 from journeysim.journey import Distribution
-from journeysim.units import TICKS_PER_MINUTE, FloatArray
+from journeysim.utils.units import TICKS_PER_MINUTE, FloatArray
 
 
 def drawn(service: dict[str, Any]) -> tuple[FloatArray, FloatArray]:

@@ -11,7 +11,7 @@ from tests.support.records.churning_bank import MAP, make_bank
 
 import journeysim
 from journeysim import InputError, fit_churn, report
-from journeysim.files import to_yaml
+from journeysim.utils.files import to_yaml
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,7 @@ from xlsxwriter import Workbook
 
 from journeysim.branch import plan_day
 from journeysim.journey import Journey, format_calendar, parse_journey
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 THURSDAY, FRIDAY, SATURDAY = date(2027, 2, 4), date(2027, 2, 5), date(2027, 2, 6)
 NIGHTS = {"thu-fri": "22:00-02:00"}

@@ -21,7 +21,7 @@ from journeysim.market.dynamics.bank_choice import (
     solve_choice_constants,
 )
 from journeysim.market.retention.churn import ChurnCalibration, ChurnProbabilities, compute_hazards
-from journeysim.units import FloatArray
+from journeysim.utils.units import FloatArray
 
 RULES = behaviour_with()
 CHOOSING = RULES.choosing

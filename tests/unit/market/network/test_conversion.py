@@ -15,8 +15,8 @@ from tests.support.market.small_town import BRANCH, simulate, town
 import journeysim
 from journeysim import InputError
 from journeysim.branch import RandomStreams
-from journeysim.files import to_yaml
 from journeysim.market.dynamics.people import assign_population
+from journeysim.utils.files import to_yaml
 
 
 def named_graph(people=400):

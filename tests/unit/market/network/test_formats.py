@@ -15,8 +15,8 @@ from tests.support.market.small_town import BRANCH, town
 
 import journeysim
 from journeysim import InputError
-from journeysim.files import to_yaml
 from journeysim.market import list_person_ids
+from journeysim.utils.files import to_yaml
 
 GRAPH = nx.watts_strogatz_graph(30, 4, 0.3, seed=2)
 nx.set_edge_attributes(GRAPH, {edge: 1 if at % 4 else 10 for at, edge in enumerate(GRAPH.edges)}, "weight")

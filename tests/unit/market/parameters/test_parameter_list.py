@@ -12,7 +12,6 @@ from tests.support.commands import journeysim
 from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.answer.remarks import collect_assumptions
-from journeysim.files import to_yaml
 from journeysim.journey import get_nested, to_current_path
 from journeysim.market import (
     PRESETS,
@@ -23,6 +22,7 @@ from journeysim.market import (
     load_preset,
 )
 from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.utils.files import to_yaml
 
 SOURCE = re.compile(r"\bassumption\b|\bservice training\b|\bTARP\b|\bsurveys?\b|\b(19|20)\d\d\b")
 HEAD = "scenario: S\njourney: map.yaml\n"

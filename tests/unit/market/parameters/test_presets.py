@@ -11,7 +11,6 @@ from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
-from journeysim.files import to_yaml
 from journeysim.journey import get_nested, to_current_path
 from journeysim.market import (
     PRESETS,
@@ -24,6 +23,7 @@ from journeysim.market import (
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import build_scenario_schema
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
+from journeysim.utils.files import to_yaml
 
 MAP = SMALL_MAP.replace("per_hour: 40", "per_hour: 30")
 HEAD = "scenario: S\njourney: map.yaml\n"

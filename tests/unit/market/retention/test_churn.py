@@ -21,7 +21,7 @@ from journeysim.market.retention.churn import (
     compute_contagion,
     compute_hazards,
 )
-from journeysim.units import IntArray
+from journeysim.utils.units import IntArray
 
 LEAVING, CHOOSING = behaviour_with().churn, behaviour_with().choosing
 STREAMS = RandomStreams(3, 0)

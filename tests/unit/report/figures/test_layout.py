@@ -32,7 +32,7 @@ from journeysim.metric_table import METRICS
 from journeysim.report import fonts, sheet
 from journeysim.report.figures.options import build_metric_label
 from journeysim.report.sheet import wrap_label
-from journeysim.text_tables import measure_display_width
+from journeysim.utils.text_tables import measure_display_width
 
 Names = Sequence[str]
 Draw = Callable[[Names, float | None, Run], Figure]

@@ -13,7 +13,7 @@ from journeysim import open_run
 from journeysim.answer import Scorecard
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.page_charts import Bar, BarChart, Series, lay_out_lines
-from journeysim.units import format_time
+from journeysim.utils.units import format_time
 
 SERVICE_LEVEL, SATISFIED = "wait_within_target_fraction", "good_visits_fraction"
 AT_LUNCH = f"half_hour/12:30/{SERVICE_LEVEL}"

@@ -19,9 +19,9 @@ from tests.support.small_branch import small_scenario
 
 from journeysim import Run, load_scenario, open_run, run
 from journeysim.answer import describe_basis, recommend_option
-from journeysim.files import to_yaml
 from journeysim.report import report_html, write_report
-from journeysim.tones import TONES
+from journeysim.utils.files import to_yaml
+from journeysim.utils.tones import TONES
 
 MOST_BYTES = 3_000_000
 KINDS = (

@@ -8,7 +8,7 @@ import pytest
 import xlsxwriter
 
 from journeysim.tables import DataFileError, find_roster, is_weekday_placeholder, read_sheets
-from journeysim.units import format_time
+from journeysim.utils.units import format_time
 
 ROSTERS = {
     "times in the cells": (

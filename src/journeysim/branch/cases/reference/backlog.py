@@ -14,7 +14,7 @@ from math import ceil
 from journeysim.branch.cases.day_report import CaseDay
 from journeysim.branch.cases.reference.waits import FileQueue, Task
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 
 @dataclass

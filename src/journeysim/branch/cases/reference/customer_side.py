@@ -34,7 +34,7 @@ from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import Deadline
 from journeysim.journey.checks.channel_hours import get_channel_hours
-from journeysim.units import to_ticks
+from journeysim.utils.units import to_ticks
 
 
 @dataclass(frozen=True)

@@ -35,7 +35,7 @@ from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import BUILT_IN_OUTCOMES
-from journeysim.units import NEVER, BoolArray, IntArray
+from journeysim.utils.units import NEVER, BoolArray, IntArray
 
 
 class ReferenceScheduler(CaseScheduler):

@@ -17,7 +17,7 @@ from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.journey import Journey
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 
 @dataclass

@@ -15,7 +15,7 @@ from journeysim.branch.cases.needs import list_need_starts, match_needs
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.plan import BranchPlan, StepOutcome
 from journeysim.branch.sampling.draws import Draws
-from journeysim.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY
 
 
 class StartingBacklog(NamedTuple):

@@ -12,7 +12,7 @@ from simpy import Environment, Event, Process, Timeout
 from simpy.core import SimTime
 from simpy.events import NORMAL, EventPriority, ProcessGenerator
 
-from journeysim.units import TICKS_PER_MINUTE
+from journeysim.utils.units import TICKS_PER_MINUTE
 
 # Rule 11: the order of timeouts within one tick. The visit's id within its day is added to break ties.
 SETTLED = 2  # everybody has reacted to what has just happened

@@ -24,7 +24,7 @@ from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
-from journeysim.units import NEVER, TICKS_PER_MINUTE
+from journeysim.utils.units import NEVER, TICKS_PER_MINUTE
 
 
 class LiveDay:

@@ -32,8 +32,8 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
-from journeysim.tones import BAD_COLOUR, GOOD_COLOUR
-from journeysim.units import FloatArray
+from journeysim.utils.tones import BAD_COLOUR, GOOD_COLOUR
+from journeysim.utils.units import FloatArray
 
 STEP_COLOUR, WAITING_COLOUR, OPEN_COLOUR, FINISHED_COLOUR = GOOD_COLOUR, "#86B0D8", "#BCD5EC", "#DDE6EE"
 EXIT_COLOURS = {"gave_up": BAD_COLOUR, "lost": "#66727F"}

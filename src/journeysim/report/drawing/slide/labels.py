@@ -20,7 +20,7 @@ from journeysim.report.drawing.shapes import (
     place_text,
     wrap_to_width,
 )
-from journeysim.tones import Tone
+from journeysim.utils.tones import Tone
 
 MIN_FONT_SIZE = 8
 GAP = 0.07

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from rich.cells import cell_len
 
-from journeysim.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
+from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 
 def test_wide_names_line_up():

@@ -5,7 +5,7 @@ import weakref
 
 import pytest
 
-from journeysim.identity_key import IdentityKey, cache_by_identity
+from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
 
 @cache_by_identity(maxsize=2, by_value=["more"])
