@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 import yaml
 
 from journeysim.errors import Problem, find_closest_name, suggest_name
-from journeysim.language import LocalisedText, get_language, lazy_format
+from journeysim.language import LocalisedText, get_language, gettext_noop, lazy_format
 
 T = TypeVar("T")
 
@@ -25,6 +25,16 @@ FORMER_METRICS = {
     "service_level": "wait_within_target_fraction",
 }
 """The former name of each renamed metric. Users may type either, and stored tables use the former."""
+LINKS = {
+    "waiting": gettext_noop("Waiting"),
+    "journey": gettext_noop("Journey"),
+    "satisfaction": gettext_noop("Satisfaction"),
+    "word_of_mouth": gettext_noop("Word of mouth"),
+    "retention": gettext_noop("Retention"),
+    "staff": gettext_noop("Staff"),
+    "money": gettext_noop("Money"),
+}
+"""The heading of each link of the chain, from cause to effect."""
 _FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
@@ -86,6 +96,39 @@ class MetricEntry:
     answer_decimals: Sequence[int] = (1, 3)
     threshold: float = 0.1
     relative_threshold: float = 0.0
+    link: str = "journey"
+    scopes: Sequence[str] = ()
+    base: str = ""
+    shown_as: str = ""
+    is_total: bool = False
+    entered_as: Sequence[str] = ()
+    floor: float = 0.0
+    follows: str = ""
+    echoes: str = ""
+    row: Mapping[str, str] | None = None
+    subject: Mapping[str, str] | None = None
+
+    @property
+    def position(self) -> int:
+        """The place of the figure's link in the chain."""
+        return [*LINKS].index(self.link)
+
+    @property
+    def sign(self) -> int:
+        """1 if more is better, -1 if less is, and 0 if neither is."""
+        return self.direction * bool(self.better)
+
+    def choose_decimals(self, levels: Iterable[float], change: float = 0.0) -> int:
+        """Return the decimal places that suit some levels, or one more if these would hide a clear change.
+
+        The levels and the change are in the unit of display, so shares are in percent.
+        """
+        if self.unit in ("count", "points") or self.is_money:
+            return 0
+        top = max((abs(level) for level in levels if abs(level) > 0), default=1.0)
+        usual = int(self.link == "retention" or top < 10) if self.is_share else (top < 30) + (top < 0.5)
+        is_hidden = 0.2 <= abs(change) * 10**usual < 1 and (usual == 0 or self.unit == "number")
+        return usual + is_hidden
 
     @property
     def heading(self) -> str:
@@ -130,7 +173,8 @@ def _load_entries() -> dict[str, MetricEntry]:
     return {name: _build_entry(name, **entry) for name, entry in entries.items()}
 
 
-def _build_entry(name: str, heading: dict[str, str], phrase: dict[str, str], **keys: Any) -> MetricEntry:
+def _build_entry(name: str, phrase: dict[str, str], **keys: Any) -> MetricEntry:
+    heading = keys.pop("heading", keys.get("label", phrase))
     plain_heading = {language: text.removesuffix("%").rstrip() for language, text in heading.items()}
     return MetricEntry(
         name=name,
@@ -144,7 +188,11 @@ def _build_entry(name: str, heading: dict[str, str], phrase: dict[str, str], **k
     )
 
 
-METRICS: Mapping[str, MetricEntry] = MetricDict(_load_entries())
+FIGURES: Mapping[str, MetricEntry] = MetricDict(_load_entries())
+"""The metrics, and the figures that an answer derives from them."""
+METRICS: Mapping[str, MetricEntry] = MetricDict(
+    {name: each for name, each in FIGURES.items() if each.about != "derived"}
+)
 """All metric definitions by name, in the order in which results list them."""
 _METRICS_BY_SYNONYM = {
     term: [name for name in reversed([*METRICS]) if term in METRICS[name].synonyms]

@@ -19,7 +19,7 @@ from journeysim.statistics import divide_or_nan
 from journeysim.utils.units import BoolArray
 
 CaseRatings = Counter[tuple[str, int, str]]
-"""Numbers of cases by scope, by the segment's index or `hash_name` of the need, and by class of rating."""
+"""Numbers of cases by scope, by the segment's index or a name's `hash_name`, and by class of rating."""
 
 _MAX_NEW_ROWS = 100_000
 """The impressions that are collected before finished cases are counted and forgotten."""
@@ -34,7 +34,8 @@ def count_ratings(scored: ScoredCases, rules: ExperienceRules, among: BoolArray 
         "good": is_good,
         "very good": is_good & (scored.score >= PROMOTER_THRESHOLD),
     }
-    for scope, column in (("segment", scored.cases.segment), ("need", scored.cases.need)):
+    for scope in ("segment", "need", "outcome"):
+        column = getattr(scored.cases, scope)
         for key in np.unique(column).tolist():
             has_key = column == key
             for name, is_in_class in classes.items():
@@ -43,9 +44,9 @@ def count_ratings(scored: ScoredCases, rules: ExperienceRules, among: BoolArray 
 
 
 def iter_case_metrics(
-    ratings: CaseRatings, segments: Sequence[str], needs: Sequence[str]
+    ratings: CaseRatings, segments: Sequence[str], needs: Sequence[str], outcomes: Sequence[str] = ()
 ) -> Iterator[Metric]:
-    """Yield the share of satisfied cases overall, by segment and by need."""
+    """Yield the share of satisfied cases overall, and by segment, need and outcome."""
 
     def compute_share(scope: str, keys: Sequence[int], kind: str = "good") -> float:
         chosen, total = (sum(ratings[scope, key, name] for key in keys) for name in (kind, "all"))
@@ -56,8 +57,9 @@ def iter_case_metrics(
     yield Metric("all", "", "very_good_cases_fraction", compute_share("segment", everybody, "very good"))
     for number, segment in enumerate(segments):
         yield Metric("segment", segment, "good_cases_fraction", compute_share("segment", [number]))
-    for need in needs:
-        yield Metric("need", need, "good_cases_fraction", compute_share("need", [hash_name(need)]))
+    for scope, names in (("need", needs), ("outcome", outcomes)):
+        for name in names:
+            yield Metric(scope, name, "good_cases_fraction", compute_share(scope, [hash_name(name)]))
 
 
 @dataclass

@@ -32,7 +32,7 @@ from journeysim.scenario import (
 )
 from journeysim.scenario.resolved import DataFileCollector
 
-_NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", "baseline", "options"}
+_NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", "ask", "baseline", "options"}
 _NOT_SIMULATED = frozenset({"description", "compare_only", "cost_per_year", "cost_once"})
 _PROGRAM_FILES = (".py", ".c", ".h", ".yaml")
 _WRITTEN_OUT = frozenset({"banks", "network", "closed"})

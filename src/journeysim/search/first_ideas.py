@@ -8,6 +8,8 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from journeysim.answer import SERVICE_LEVEL, Run, open_run, run_scenario
+from journeysim.answer.short.answer import rank_rows
+from journeysim.answer.short.description import describe_weakest_steps
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
 from journeysim.language import _, join_sentences
@@ -52,7 +54,11 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 def load_suggested_options(run: Run) -> Run:
     """Add the saved results of suggested staffing changes to a run."""
     folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
-    return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
+    return (
+        replace(open_run(folders[-1].parent), folder=run.folder)
+        if folders and not run.scenario.settings.get("ask")
+        else run
+    )
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:
@@ -65,7 +71,9 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
         DEFAULT_OPTION_NAME
     ] or scenario.baseline_option.market:
         return None
-    if scenario.replications * len(scenario.baseline_option.days) > _MAX_SIMULATED_DAYS:
+    if scenario.replications * len(
+        scenario.baseline_option.days
+    ) > _MAX_SIMULATED_DAYS or scenario.settings.get("ask"):
         return None
     ideas = [*_suggest_for_backlog(run, journey), *_suggest_for_waits(run, journey)]
     if not ideas:
@@ -79,7 +87,9 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
         **scenario.settings,
         "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
-        "description": join_sentences(idea.reason for idea in ideas),
+        "description": join_sentences(
+            filter(None, (describe_weakest_steps(rank_rows(run)), *(idea.reason for idea in ideas)))
+        ),
     }
     try:
         return reload_scenario(resolved, scenario.files)

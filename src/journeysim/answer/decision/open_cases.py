@@ -9,7 +9,6 @@ from typing import Literal
 from journeysim.answer.decision.records import Count, Finding, Key, Share
 from journeysim.answer.estimates.backlogs import find_teams
 from journeysim.answer.estimates.comparison import (
-    CLOSED_IN_TIME,
     SATISFIED_CUSTOMERS,
     SUCCESS_RATE,
 )
@@ -120,7 +119,7 @@ def _find_unfelt_promise(card: Scorecard, option: OptionResult) -> str | None:
     """Return a need whose share closed in time an option changes, unless customers feel any difference."""
     maps = [definition.journey.needs for definition in card.get_definition_pair(option)]
     changed = [
-        need for need in maps[1] if card.get_effect(option, CLOSED_IN_TIME, "need", need).is_significant
+        need for need in maps[1] if card.get_effect(option, card.promise_metric, "need", need).is_significant
     ]
     is_felt = any(
         card.get_effect(option, metric).is_significant

@@ -33,6 +33,7 @@ _SCOPE_KEYS = {
     "touchpoint": "by_touchpoint",
     "segment": "by_segment",
     "staff": "by_staff",
+    "channel": "by_channel",
     "half_hour": "by_half_hour",
     "day": "by_day",
     "outcome": "by_outcome",

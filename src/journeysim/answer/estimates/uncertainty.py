@@ -139,13 +139,15 @@ class Spread(NamedTuple):
         The largest keeps two digits, or three if the range is narrow. For example, 129 between 73 and 199
         becomes 130 between 70 and 200. A figure that would vanish keeps its first digit.
         """
+        if not all(map(math.isfinite, self)):
+            return self
+        return Spread(*(round(figure, self.choose_digits(figure)) for figure in self))
+
+    def choose_digits(self, figure: float) -> int:
+        """Return the second argument of `round` with which `round_to_precision` rounds one of the figures."""
         largest = max(map(abs, self))
         step = max(min((self.high - self.low) / 3, largest / 10), largest / 100, 1.0)
-
-        def round_figure(figure: float) -> float:
-            return round(figure, -math.floor(math.log10(min(step, max(abs(figure), 1.0)))))
-
-        return Spread(*map(round_figure, self)) if all(map(math.isfinite, self)) else self
+        return -math.floor(math.log10(min(step, max(abs(figure), 1.0))))
 
 
 @dataclass(frozen=True)

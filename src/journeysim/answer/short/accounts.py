@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from journeysim.answer.decision.staff_time import FreedTime, find_freed_time
 from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
 from journeysim.answer.estimates.comparison import OUTCOME_VALUE
+from journeysim.answer.estimates.gain_sources import find_turning_year
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import COMPLAINT_COST, Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
-from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.scenario import is_baseline_in_grid
 
 _MIN_COST_SHARE = 0.01
@@ -28,7 +28,7 @@ class Account:
     income: float  # the change in the value of outcomes, a year
     freed: FreedTime | None
     npv: Spread | None
-    lifetime_npv: float | None  # the NPV with the lifetime value of the customers gained or lost
+    turning_year: int | None  # the later year in which the NPV would change its sign
     break_even_month: int | None  # None unless the option starts behind and ends ahead
 
     @property
@@ -52,12 +52,9 @@ def build_account(card: Scorecard, option: OptionResult) -> Account:
     cost *= card.periods_per_year
     if card.changes_cost_per_complaint(option):
         cost -= card.get_effect(option, COMPLAINT_COST).gain
-    npv, lifetime_npv, month = None, None, option.break_even_month
+    npv, month = None, option.break_even_month
     if card.uses_npv and card.has_npv(option):
         npv = card.get_gain_distribution(option).spread.round_to_precision()
-        if NPV_WITH_TERMINAL_VALUE in option.metrics:
-            total = card.get_gain_distribution(option, NPV_WITH_TERMINAL_VALUE)
-            lifetime_npv = total.spread.round_to_precision().mean
     is_investment = npv is not None and max(cost, card.compute_one_off_cost(option)) > 0
     return Account(
         round_amount(cost),
@@ -67,7 +64,7 @@ def build_account(card: Scorecard, option: OptionResult) -> Account:
         _compute_income(card, option),
         find_freed_time(card, option),
         npv,
-        lifetime_npv,
+        find_turning_year(card, option),
         month if is_investment and month != 1 else None,
     )
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from journeysim.answer.decision.decide import decide, read_saved_answers
 from journeysim.answer.decision.records import Finding
@@ -11,14 +11,17 @@ from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import OutputMedium
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.metric_columns import add_full_stop
-from journeysim.answer.short.measures import LINKS
+from journeysim.answer.short.asked import Opening, answer_questions
+from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.short.notes import write_footer, write_notes
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.short.table import AnswerRow, build_table
+from journeysim.answer.short.table import build_table
 from journeysim.answer.short.verdict import write_verdict
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.language import _, get_language, join_sentences, translate_name
+from journeysim.metric_table import LINKS
+from journeysim.scenario.questions import read_questions
 from journeysim.utils.text_tables import DataTable
 
 
@@ -39,6 +42,10 @@ class ShortAnswer:
         """Return the baseline, followed by some options in the order of the scenario."""
         return [self.baseline, *sorted(options, key=self.options.index)]
 
+    def drop_rows(self, spare: float) -> ShortAnswer:
+        """Return the answer without the rows whose `AnswerRow.spare` exceeds a number."""
+        return replace(self, rows=tuple(row for row in self.rows if row.spare <= spare))
+
     def tabulate(self, options: Iterable[str]) -> DataTable:
         """Return the table for some options, with the footer as its note.
 
@@ -46,8 +53,10 @@ class ShortAnswer:
         """
         columns, rows, previous = self.list_columns(options), [], ""
         for row in self.rows:
-            heading, previous = "" if row.link == previous else _(LINKS[row.link]), row.link
-            rows.append((heading, row.label, *(row.cells[name].text for name in columns)))
+            heading = _("Asked") if row.is_asked else _(LINKS[row.link])
+            if any(texts := [row.cells[name].text for name in columns]):
+                rows.append((heading * (heading != previous), row.label, *texts))
+                previous = heading
         legend = map(add_full_stop, explain_marks([text for row in rows for text in row[2:]]))
         head = ("", "", *map(translate_name, columns))
         return DataTable(_("Results"), head, rows, (join_sentences([*self.footer, *legend]),))
@@ -77,13 +86,18 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
     """Return the short answer in the current language. ``reader`` decides whether hints name flags."""
     ranking = rank_rows(run)
     card, rows = ranking.card, build_table(ranking)
+    saved = _load_saved_sentences(run)
+    opening = Opening(saved or write_verdict(ranking), rows, write_notes(ranking, rows, reader))
+    # A search has already chosen by its own targets.
+    if questions := [each._replace(direction=0) if saved else each for each in read_questions(run.scenario)]:
+        opening = answer_questions(ranking, questions, opening, reader)
     return ShortAnswer(
-        verdict=_load_saved_sentences(run) or write_verdict(ranking),
+        verdict=opening.verdict,
         baseline=card.baseline.name,
         options=tuple(option.name for option in card.others),
         shown=tuple(option.name for option in ranking.options),
-        rows=rows,
-        notes=write_notes(ranking, rows, reader),
+        rows=opening.rows,
+        notes=opening.notes,
         footer=write_footer(ranking),
         lines=card.suggest_outcome_yaml()
         if Finding.of("define_outcomes") in ranking.decision.reasons

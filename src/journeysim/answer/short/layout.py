@@ -20,23 +20,32 @@ from journeysim.utils.text_tables import (
 
 MAX_LINES = 32
 _MIN_LABEL_WIDTH, _MAX_HEADING_LINES = 26, 3
+_ROWS_FOR_GAPS = 3
+"""The blank lines around the table are worth fewer rows than this."""
 _HEADING_WIDTHS = (24, 18, 14, 11)
 
 
 def lay_out_answer(
     answer: ShortAnswer, hint: str, width: int = DEFAULT_WIDTH, room: int = MAX_LINES
 ) -> list[str]:
-    """Return the lines of an answer, with as many options and notes as fit into ``room`` lines.
+    """Return the lines of an answer, with as many options, notes and rows as fit into ``room`` lines.
 
     ``hint`` says where to find the rest. The room is judged at the usual width, so that a narrow terminal
     loses no note, and it does not include any YAML to copy.
     """
     counts = range(len(answer.shown), min(len(answer.shown), 1) - 1, -1)
     legible = [count for count in counts if _is_legible(answer.tabulate(answer.shown[:count]), width)]
-    for count, notes, gap in product(legible or counts[-1:], (answer.notes, answer.notes[:2]), ([""], [])):
-        lines, usual = (_lay_out(answer, count, notes, hint, each, gap) for each in (width, DEFAULT_WIDTH))
-        if len(usual) <= room:
-            break
+    # Rows go first, then the third note, then columns, and the parts of the NPV only as a last resort.
+    forms = [
+        *map(answer.drop_rows, sorted({1, *(row.spare for row in answer.rows if row.spare)}, reverse=True))
+    ]
+    for group, count, notes in product(
+        (forms, [answer.drop_rows(0)]), legible or counts[-1:], (answer.notes, answer.notes[:2])
+    ):
+        for form, gap in [*product(group[:_ROWS_FOR_GAPS], [[""]]), *product(group, [[]])]:
+            if len(_lay_out(form, count, notes, hint, DEFAULT_WIDTH, gap)) <= room:
+                return [*_lay_out(form, count, notes, hint, width, gap), *_format_yaml(answer)]
+    lines = _lay_out(form, count, notes[:1], hint, width, [])
     return [*lines, *_format_yaml(answer)]
 
 

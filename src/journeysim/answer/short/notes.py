@@ -9,13 +9,21 @@ from dataclasses import replace
 from journeysim.answer.decision.adverse_effects import find_adverse_effects
 from journeysim.answer.decision.records import Finding, Key, Verdict
 from journeysim.answer.estimates.break_even import BreakEven
-from journeysim.answer.estimates.comparison import OutputMedium
+from journeysim.answer.estimates.comparison import SATISFIED_CASES, OutputMedium
 from journeysim.answer.estimates.effects import MEAN_WAIT
+from journeysim.answer.estimates.gain_sources import (
+    FROM_KEPT,
+    FROM_OUTCOMES,
+    FROM_SERVED,
+    FROM_WON,
+    find_main_sources,
+)
 from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.short.cells import AnswerRow, format_figure, format_place
+from journeysim.answer.short.clauses import describe_change
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.short.table import AnswerRow, format_place
-from journeysim.answer.short.verdict import describe_change
 from journeysim.answer.wording.figures import format_need, format_signed, quote_name
 from journeysim.answer.wording.phrases import describe_parameter, join_all
 from journeysim.answer.wording.sentences import TechnicalNote, phrase_findings
@@ -67,6 +75,12 @@ _SHORT_FORMS = {
         gettext_noop("The result for {option} depends most on one assumption: {what}."),
     ),
 }
+_ASSUMPTIONS = {
+    "money.served_share": gettext_noop("what a served visit earns"),
+    "churn.price_elasticity": gettext_noop("the reaction to prices"),
+    "churn.inconvenience_effect": gettext_noop("the reaction to distance and hours"),
+    "money.acquisition_cost_ratio": gettext_noop("what a new customer costs"),
+}
 _NAMING_FACTS = ("option", "options", "other", "event", "events", "contrast")
 _HARMS_WITHOUT_ROW = (
     "price_rises", "worse_hours", "pay_cut", "fewer_paid_hours", "shorter_break", "no_break",
@@ -85,9 +99,25 @@ def write_notes(ranking: Ranking, table: Sequence[AnswerRow], reader: OutputMedi
     def phrase(kinds: Iterable[str]) -> list[str]:
         return [_phrase_note(ranking, findings[kind], reader) for kind in kinds if kind in findings]
 
-    unsound, harms = phrase(UNSOUND), _describe_worse_off(ranking, {row.key for row in table})
+    unsound = [*_describe_mix(ranking), *phrase(UNSOUND)]
+    harms = _describe_worse_off(ranking, {row.key for row in table if not row.spare})
     notes = (*unsound[:1], *harms, *unsound[1:], *_describe_own_inputs(ranking), *phrase(REVERSING + UNSEEN))
     return tuple(notes[:MAX_NOTES])
+
+
+def write_note(ranking: Ranking, kind: str, reader: OutputMedium) -> str:
+    """Return the note of one kind, or nothing if the run has none."""
+    finding = _collect_findings(ranking).get(kind)
+    return _phrase_note(ranking, finding, reader) if finding else ""
+
+
+def _describe_mix(ranking: Ranking) -> list[str]:
+    rows = ranking.get_overall(SATISFIED_CASES)
+    names = [quote_name(each.name) for each in ranking.options for row in rows if each.name in row.mixed]
+    text = _(
+        "With {option}, only the mix of cases changes: those that end alike are about as satisfied as before."
+    )
+    return [text.format(option=join_all(names))] if names else []
 
 
 def _flatten(findings: Iterable[Finding]) -> list[Finding]:
@@ -215,7 +245,9 @@ def write_footer(ranking: Ranking) -> tuple[str, ...]:
         for kind in ("recorded_days", "recorded_days_and_service", "typical_day")
         if kind in caveats
     ]
-    size = add_full_stop(_("; ").join(phrase_findings([sample, *days], decision.terms)))
+    size = add_full_stop(
+        _("; ").join((*phrase_findings([sample, *days], decision.terms), *_describe_visits(ranking)))
+    )
     today = card.run.scenario.baseline_option
     if today.market is None:
         return size, _("Word of mouth and retention need a market.")
@@ -230,4 +262,41 @@ def write_footer(ranking: Ranking) -> tuple[str, ...]:
         if records
         else _("Word of mouth ({model}) and retention rest on {rules}, not on the bank's records.")
     ).format(model=_("your own model") if today.has_custom_spread else model, rules=rules)
-    return size, *map(_to_sentence, records), basis
+    return size, *map(_to_sentence, records), basis, *_describe_assumptions(ranking)
+
+
+def _describe_visits(ranking: Ranking) -> Iterator[str]:
+    """Yield how often a customer comes, which exposes a wrong number of customers."""
+    row = read_row(ranking.card, MetricKey("all", "", "visits_per_customer"))
+    if row.reference > 0:
+        yield _("{n} visits per customer a year").format(n=format_figure(row, row.reference))
+
+
+def _describe_assumptions(ranking: Ranking) -> Iterator[str]:
+    """Yield the further settings that carry much of the subject's NPV and that the bank has not entered."""
+    card, option = ranking.card, ranking.result
+    if not (ranking.options and card.has_npv(option)):
+        return
+    main, lost = find_main_sources(card, option), abs(card.get_effect(option, "lost").gain)
+    by_price, by_distance = (
+        abs(card.get_effect(option, "lost", "reason", each).gain) for each in ("price", "branch")
+    )
+    carries = {
+        "money.served_share": FROM_SERVED in main,
+        "churn.price_elasticity": FROM_KEPT in main and by_price > lost / 3,
+        "churn.inconvenience_effect": FROM_KEPT in main and by_distance > lost / 3,
+        "money.acquisition_cost_ratio": FROM_WON in main and card.compute_acquisition_cost(option) > 0,
+    }
+    # A value that the user enters is no longer sampled.
+    assumed = {
+        path for paths in card.run.scenario.behaviour.behaviour.parameter_sampling.values() for path in paths
+    }
+    names = [
+        _("{name} ({detail})").format(name=_(_ASSUMPTIONS[path]), detail=path)
+        for path in carries
+        if carries[path] and path in assumed
+    ]
+    if "margin" in card.run.worlds.columns and main.keys() - {FROM_OUTCOMES}:
+        names.append(_("the margin per customer"))
+    if names:
+        yield _("The NPV also assumes {figures}.").format(figures=join_all(names))

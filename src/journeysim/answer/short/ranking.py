@@ -4,37 +4,39 @@ from __future__ import annotations
 
 import operator
 import statistics
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 
 from journeysim.answer.decision.records import Decision, Verdict
+from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
+    BAD_STORIES,
+    BY_WORD_OF_MOUTH,
     CLOSED_IN_TIME,
     CONTACTS,
     CUSTOMERS,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
+    GOOD_STORIES,
+    RETENTION,
     SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
-)
-from journeysim.answer.estimates.effects import MEAN_WAIT, compute_noticeable_wait_rise
-from journeysim.answer.estimates.results import MetricKey, OptionResult
-from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
-from journeysim.answer.short.accounts import build_account
-from journeysim.answer.short.measures import (
-    BAD_STORIES,
-    BY_WORD_OF_MOUTH,
-    GOOD_STORIES,
-    MEASURES,
-    RETENTION,
+    SUCCESSES_IN_TIME,
     UNSERVED,
     WON_BY_WORD_OF_MOUTH,
 )
-from journeysim.answer.short.rows import Row, count_months, read_rows
-from journeysim.answer.targets import list_target_metrics
+from journeysim.answer.estimates.effects import MEAN_WAIT, compute_noticeable_wait_rise
+from journeysim.answer.estimates.gain_sources import FROM_SERVED, find_main_sources
+from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.rows import Row, changes_priority, has_figures, read_row, read_rows
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.answer.short.accounts import build_account
+from journeysim.answer.targets import list_entered_keys, list_target_metrics
+from journeysim.metric_table import FIGURES
+from journeysim.scenario.questions import Question
 
 _MAX_OPTIONS = 4
 """Options beside the baseline. A market shows one fewer, because the ranges of its NPVs are wide."""
@@ -44,8 +46,21 @@ _LARGE = 0.5
 """The verdict quotes a cause or a drawback that has this fraction of the top score."""
 _STANDS_OUT = 1.3
 """A part earns a row only if it changes this many times as much as the whole, or the other way."""
-_MIN_HOUR_REACH = 0.005
+MIN_HOUR_REACH = 0.005
 """Half hours with a smaller share of the visits are too noisy to be called the worst."""
+DROP_OUTS, _STEP_TIMES = "drop_out_fraction", ("step_days", "duration_mean_min")
+_MIN_DROP_OUT_PERCENT = 1
+_MAX_OTHER_GROUPS = 3
+_LAST_IN_LINK = (
+    SUCCESSES,
+    BAD_STORIES,
+    GOOD_STORIES,
+    "acquired",
+    WON_BY_WORD_OF_MOUTH,
+    CUSTOMERS,
+    BY_WORD_OF_MOUTH,
+)
+"""Other rows of a link are in the order of the catalogue."""
 _GROUP_SCOPES = ("segment", "need", "touchpoint", "branch", "day", "changed_days", "state")
 
 
@@ -53,7 +68,7 @@ class Ranking:
     """The options and rows of a run in the order of their importance. It does not depend on the language."""
 
     def __init__(self, card: Scorecard, decision: Decision) -> None:
-        self.card, self.decision, self.months = card, decision, count_months(card)
+        self.card, self.decision, self.months = card, decision, card.months
         self.options = _rank_options(card, decision)[: _MAX_OPTIONS - card.has_market]
         # The verdict is about this option, which is the baseline if there is no other.
         self.result = next(iter(self.options), card.baseline)
@@ -84,11 +99,11 @@ class Ranking:
             last = (self.rows[row.key._replace(month=month)] for month in range(1, self.months + 1)[-3:])
             lasting = statistics.mean(abs(each.get_relative_change(option)) for each in last)
             return score if abs(row.get_relative_change(option)) > 3 * lasting else 0.0
-        if row.measure.link == "journey" and "need" in row.measure.scopes:
+        if row.figure.link == "journey" and "need" in row.figure.scopes:
             effects = self.card.list_case_effects(self.card.get_result(option) or self.result, row.key.metric)
             if not effects[0].key.of_all:  # the whole only dilutes the journeys that change
                 return score * any(each.key == row.key for each in effects)
-        for whole in self.get_overall(row.measure.echoes or row.key.metric):
+        for whole in self.get_overall(row.figure.echoes or row.key.metric):
             change = 0.0 if whole is row or option in whole.mixed else whole.get_relative_change(option)
             if change and 0 <= row.get_relative_change(option) / change < _STANDS_OUT:
                 return 0.0
@@ -98,8 +113,8 @@ class Ranking:
         """Return the parts that are worse than the whole. The journeys of needs differ by design."""
         scores = {}
         for row in self.rows.values():
-            is_rare = row.key.scope == "half_hour" and row.reach < _MIN_HOUR_REACH
-            if row.key.scope == "all" or row.measure.link == "journey" or is_rare:
+            is_rare = row.key.scope == "half_hour" and row.reach < MIN_HOUR_REACH
+            if row.key.scope == "all" or row.figure.link == "journey" or is_rare:
                 continue
             for whole in self.get_overall(row.key.metric):
                 if row.key.scope == "source_touchpoint":
@@ -112,6 +127,20 @@ class Ranking:
         for row in sorted((row for row in scores if scores[row] >= _MIN_SCORE), key=lambda row: -scores[row]):
             worst.setdefault((row.key.metric, row.key.scope), row)
         return [*worst.values()]
+
+    @cached_property
+    def weakest_steps(self) -> list[Row]:
+        """Where a journey without options loses most cases, and where it takes longest."""
+        card = self.card
+        if self.options:
+            return []
+        losses, times = (
+            find_rows(card, Question(figures, "step")) for figures in ((DROP_OUTS,), _STEP_TIMES)
+        )
+        losses = [row for row in losses if row.reference >= _MIN_DROP_OUT_PERCENT]
+        losses.sort(key=lambda row: -card.get_effect(card.baseline, "lost_per_day", *row.key[:2]).before)
+        times.sort(key=lambda row: -row.reference)
+        return [*losses[:1], *times[:1]] if times[1:] or (times and times[0].figure.unit == "days") else []
 
     @cached_property
     def judged(self) -> list[Row]:
@@ -128,6 +157,10 @@ class Ranking:
     def deciding(self) -> list[Row]:
         """The row on which the decision turns, if there is one."""
         card, metric = self.card, self.decision.metric
+        if metric == SUCCESSES_IN_TIME:
+            metric = CLOSED_IN_TIME  # whose row shows it
+        elif metric == SERVICE_LEVEL and card.waits_cover_all_visits:
+            metric = MEAN_WAIT  # the only row that counts those who are spared a queue
         serves_fewer = card.saves_by_serving_fewer(self.result) or card.turns_customers_away(self.result)
         if serves_fewer and self.result in card.proposals:
             metric = UNSERVED
@@ -155,8 +188,8 @@ class Ranking:
         elif self.accounts[self.subject].income > 0:
             ends = self.get_overall(SUCCESSES)
         else:
-            ends = self.get_overall(self.card.satisfaction_metric) * (cause.measure.link == "waiting")
-        broad = (row for row in self.judged if row.key.of_all or row.measure.link == "journey")
+            ends = self.get_overall(self.card.satisfaction_metric) * (cause.figure.link == "waiting")
+        broad = (row for row in self.judged if row.key.of_all or row.figure.link == "journey")
         others = (row for row in broad if _get_topic(row) != _get_topic(cause))
         return [*(row for row in ends if row.key.metric != cause.key.metric), *others]
 
@@ -180,9 +213,9 @@ class Ranking:
         rows = [row for row in self.judged if row.judge(subject) == sign] or deciding
         if self.options and self.accounts[subject].income > 0:  # money from outcomes comes from the journey
             rows = [
-                row for row in self.judged if row.measure.link == "journey" and row.judge(subject) > 0
+                row for row in self.judged if row.figure.link == "journey" and row.judge(subject) > 0
             ] or rows
-        if any(row.measure.unit == "days" for row in rows):  # which is how customers notice a backlog
+        if any(row.figure.unit == "days" for row in rows):  # which is how customers notice a backlog
             rows = [row for row in rows if row.key.metric != BACKLOG]
         large = [row for row in rows if row.get_score(subject) >= _LARGE * rows[0].get_score(subject)]
         slight = [
@@ -192,8 +225,8 @@ class Ranking:
         ]
 
         def get_order(row: Row) -> tuple[int, bool, bool]:
-            is_whole = row.key.of_all and row.measure.link != "journey"
-            return row.measure.position, row.key.metric != MEAN_WAIT, not is_whole
+            is_whole = row.key.of_all and row.figure.link != "journey"
+            return row.figure.position, row.key.metric != MEAN_WAIT, not is_whole
 
         return min(large or self.judged[:1] or slight[:1], key=get_order, default=None)
 
@@ -208,13 +241,28 @@ class Ranking:
                 worst.setdefault(row.key[:2], row)
         return [*worst.values()]
 
-    def select_rows(self, room: int) -> list[Row]:
-        """Return the fixed rows, those that the verdict needs, and top scorers up to ``room`` rows in all."""
+    def select_rows(self, room: int) -> dict[Row, int]:
+        """Return the fixed rows, those that the verdict needs, and top scorers up to ``room`` rows in all.
+
+        Each has a number that is the higher the sooner it can be spared, and 0 if it cannot.
+        """
         drawbacks = [row for row in self.judged if row.judge(self.subject) < 0]
-        rows = [*dict.fromkeys((*self._list_fixed_rows(), *self.quoted, *self.deciding, *drawbacks[:1]))]
+        needed = [
+            *self.quoted,
+            *self.deciding,
+            *drawbacks[:1],
+            *self.weakest_steps,
+            *self._list_entered_rows(),
+        ]
+        needed += self._list_other_groups([*needed, *self.ranked[:1]])
         if not self.options:
-            rows += self.ranked[:4]
-        staff = [row for row in self.ranked if row.measure.link == "staff"]
+            needed += [
+                *self.ranked[: 4 - 2 * len(self.weakest_steps)],
+                *self.get_overall(GOOD_STORIES, BAD_STORIES),
+            ]
+        needed += self.get_overall(MEAN_WAIT, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH)
+        rows = [*{row.key: row for row in (*needed, *self._list_fixed_rows())}.values()]
+        staff = [row for row in self.ranked if row.figure.link == "staff"]
         # A measure gets one part in each direction, so that work which moves shows both of its ends.
         shown = {self._get_story(row) for row in rows if not row.key.of_all}
         for row in (*staff[:1], *self.worse_off[:1], *self._list_targets(), *self.ranked):
@@ -225,19 +273,46 @@ class Ranking:
             if len(rows) < room and not is_told and not is_misleading:
                 rows.append(row)
                 shown |= set() if row.key.of_all else {self._get_story(row)}
-        return sorted(rows, key=lambda row: ([*MEASURES].index(row.key.metric), not row.key.of_all))
+        kept = {row.key for row in (*needed, *self.worse_off)}
+        return {
+            row: (1 + rows.index(row)) * (row.key not in kept) for row in sorted(rows, key=_get_row_order)
+        }
+
+    def _list_entered_rows(self) -> list[Row]:
+        """Return the rows of the figures that the user entered, and so evidently watches."""
+        keys = list_entered_keys(self.card.run.scenario)
+        return [*filter(has_figures, (self.rows.get(key) or read_row(self.card, key) for key in keys))]
+
+    def _list_other_groups(self, rows: Sequence[Row]) -> list[Row]:
+        """Return the waits of the segments or needs if one of them is favoured, to show who pays for it."""
+        if self.options and changes_priority(self.card, self.result):
+            rows = sorted(self.rows.values(), key=lambda row: -row.get_score(self.subject))
+        for favoured in (row for row in rows if self.options and row.key.scope in ("segment", "need")):
+            if favoured.key.metric == MEAN_WAIT or (
+                favoured.key.scope == "segment" and favoured in self.quoted
+            ):
+                groups = (
+                    row
+                    for key, row in self.rows.items()
+                    if key._replace(name=favoured.key.name) == favoured.key
+                )
+                largest = sorted(groups, key=lambda row: (row is not favoured, -row.reach))
+                return largest[: 1 + _MAX_OTHER_GROUPS] if largest[1:] else []
+        return []
 
     def _get_story(self, row: Row) -> tuple[str, bool]:
-        topic = "staff" if row.measure.link == "staff" else row.key.metric
+        topic = "staff" if row.figure.link == "staff" else row.key.metric
         return topic, row.get_change(self.subject) > 0
 
     def _list_fixed_rows(self) -> Iterator[Row]:
         card = self.card
         yield from self.get_overall(MEAN_WAIT, card.satisfaction_metric, CLOSED_IN_TIME, SUCCESSES)
-        yield from self.get_overall(BAD_STORIES, GOOD_STORIES, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH)
+        yield from self.get_overall(BAD_STORIES)
         occasional = ["callback_fraction", "callback_wait_mean_min"]
         if not (self.months and self.options):
             occasional += [SERVICE_LEVEL, UNSERVED]
+        elif FROM_SERVED in find_main_sources(card, self.result):
+            occasional.append(UNSERVED)
         if not card.has_equal_demand:
             occasional.append("visits_per_day")
         if any(map(card.has_growing_backlog, (card.baseline, *self.options))):
@@ -252,6 +327,7 @@ class Ranking:
         for row in self.get_overall(*occasional):
             if any(round(level, row.decimals) > 0 for level in row.levels.values()):
                 yield row
+        yield from self.get_overall(GOOD_STORIES)
 
     def _list_targets(self) -> Iterator[Row]:
         """Yield the rows at which the options aim, such as the star rating for a review programme."""
@@ -260,17 +336,23 @@ class Ranking:
             yield from self.get_overall(*list_target_metrics(after, before))
 
 
+def _get_row_order(row: Row) -> tuple[int, ...]:
+    """Return the sort key of a row in the table."""
+    last = _LAST_IN_LINK.index(row.key.metric) if row.key.metric in _LAST_IN_LINK else -1
+    return row.figure.position, last, [*FIGURES].index(row.key.metric), not row.key.of_all
+
+
 def _look_alike(row: Row, other: Row) -> bool:
     """Return whether two rows of one link show the same figures, such as a step and all status enquiries."""
     figures = ([f"{level:.{row.decimals}f}" for level in each.levels.values()] for each in (row, other))
-    return row.measure.link == other.measure.link and operator.eq(*figures)
+    return row.figure.link == other.figure.link and operator.eq(*figures)
 
 
 def _get_topic(row: Row) -> str:
     """Return what a row is about, so that the verdict does not say one thing twice."""
-    if row.measure.link in ("journey", "retention"):
+    if row.figure.link in ("journey", "retention"):
         return {SUCCESSES: SUCCESS_RATE, "churn_per_year": RETENTION}.get(row.key.metric, row.key.metric)
-    return row.measure.link
+    return row.figure.link
 
 
 def _rank_options(card: Scorecard, decision: Decision) -> list[OptionResult]:

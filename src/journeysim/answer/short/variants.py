@@ -8,11 +8,20 @@ from dataclasses import replace
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV, SUCCESSES
 from journeysim.answer.estimates.effects import MEAN_WAIT
+from journeysim.answer.estimates.results import MetricKey, judge_differences
+from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
+from journeysim.answer.short.cells import format_figure, name_row
+from journeysim.answer.short.clauses import (
+    finish_sentence,
+    format_with_unit,
+)
 from journeysim.answer.short.notes import MAX_NOTES
-from journeysim.answer.short.table import NPV_RANGE
 from journeysim.answer.wording.figures import quote_name
+from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _
+from journeysim.scenario.questions import read_questions
+from journeysim.statistics import paired_difference
 
 _MAX_VARIANTS = 4
 
@@ -20,22 +29,54 @@ _MAX_VARIANTS = 4
 def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, agrees: bool) -> ShortAnswer:
     """Return the answer for some variants. ``conclusion`` says whether their best options agree."""
     (name, first), *others = ((each, build_short_answer(runs[each])) for each in [*runs][:_MAX_VARIANTS])
-    places = {row.key.metric: at for at, row in enumerate(first.rows) if row.key.of_all}
+    places = {row.key: at for at, row in reversed([*enumerate(first.rows)])}
     results = (*[NPV] * rank_rows(runs[name]).card.uses_npv, CUSTOMERS, SUCCESSES, MEAN_WAIT)
-    metric = next((each for each in results if each in places), "")
+    asked = [row.key for row in first.rows if row.is_asked][:1]
+    key = next(filter(places.__contains__, (*asked, *(MetricKey("all", "", each) for each in results))), None)
     added = [
-        replace(row, label="  " + _("under {variant}").format(variant=quote_name(variant)))
+        replace(row, label="  " + _("under {variant}").format(variant=quote_name(variant)), spare=0)
         for variant, answer in others
-        for row in answer.rows
-        if row.key.of_all and row.key.metric == metric
+        for row in [row for row in answer.rows if row.key == key][:1]
     ]
-    end = 1 + places.get(NPV_RANGE, places.get(metric, 0))
+    end = 1 + (places[key] if key else 0)
+    while first.rows[end:] and first.rows[end].label.startswith(" ") and not asked:
+        end += 1
+    verdict = (conclusion, *first.verdict[:agrees])
+    if asked and first.shown and not any(each.direction for each in read_questions(runs[name].scenario)):
+        verdict = (_compare_variants(runs, asked[0]), conclusion)
     notes = dict.fromkeys(note for _name, answer in ((name, first), *others) for note in answer.notes)
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
         first,
-        verdict=(conclusion, *first.verdict[:agrees]),
+        verdict=verdict,
         rows=(*first.rows[:end], *added, *first.rows[end:]),
         notes=(*notes,)[:MAX_NOTES],
         footer=(scope, *first.footer),
+    )
+
+
+def _compare_variants(runs: Mapping[str, ComparedRun], key: MetricKey) -> str:
+    """Return the sentence on the subject's change in a figure under each variant."""
+    rankings = {name: rank_rows(runs[name]) for name in [*runs][:_MAX_VARIANTS]}
+    ranking = next(iter(rankings.values()))
+    subject, baseline = ranking.subject, ranking.card.baseline.name
+    rows = {name: read_row(each.card, key, is_asked=True) for name, each in rankings.items()}
+    changes = [
+        _("from {before} to {after} under {variant}").format(
+            before=format_figure(row, row.reference),
+            after=format_with_unit(ranking, row, row.levels[subject]),
+            variant=quote_name(name),
+        )
+        for name, row in rows.items()
+    ]
+    metric = name_row(ranking, next(iter(rows.values())), as_subject=True)
+    text = _("with {option}, {metric} goes {changes}").format(
+        option=quote_name(subject), metric=metric, changes=join_all(changes)
+    )
+    first, *others = (row.samples[subject] - row.samples[baseline] for row in rows.values())
+    is_clear = any(
+        each.real for each in judge_differences([paired_difference(first, each) for each in others])
+    )
+    return finish_sentence(
+        text if is_clear else _("{text} (the variants do not clearly differ)").format(text=text)
     )

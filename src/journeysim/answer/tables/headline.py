@@ -8,7 +8,7 @@ from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.effects import EffectSize
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.short.answer import build_short_answer, explain_marks
-from journeysim.answer.short.table import AnswerRow
+from journeysim.answer.short.cells import AnswerRow
 from journeysim.language import translate_name
 
 _SIZES = {"better": EffectSize.CLEAR, "worse": EffectSize.CLEAR, "uncertain": EffectSize.UNCERTAIN}

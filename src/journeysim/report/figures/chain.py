@@ -15,8 +15,9 @@ from matplotlib.figure import Figure
 from matplotlib.textpath import text_to_path
 
 from journeysim.answer import CUSTOMERS, NPV, format_range_heading, format_signed
-from journeysim.answer.short.measures import BY_WORD_OF_MOUTH, RETENTION
-from journeysim.answer.short.table import NPV_RANGE, AnswerRow
+from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, RETENTION
+from journeysim.answer.short.cells import AnswerRow
+from journeysim.answer.short.money_rows import NPV_RANGE
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE

@@ -8,19 +8,18 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import CUSTOMERS, NPV, GainDistribution, Run
-from journeysim.answer.estimates.uncertainty import Spread
-from journeysim.answer.short.answer import build_short_answer, rank_rows
-from journeysim.answer.short.measures import (
+from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
     BY_WORD_OF_MOUTH,
-    LINKS,
-    MEASURES,
     RETENTION,
     UNSERVED,
 )
+from journeysim.answer.estimates.uncertainty import Spread
+from journeysim.answer.short.answer import build_short_answer, rank_rows
+from journeysim.answer.short.cells import AnswerRow, format_row
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.short.table import AnswerRow
 from journeysim.language import _, get_language, gettext_noop, join_sentences, use_language
+from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.scenario import find_option_effect
 from journeysim.utils.units import FloatArray
@@ -68,7 +67,7 @@ class ChainContent:
 
     def name_link(self, row: AnswerRow) -> str:
         """Return a link's banner, which claims a direction only where the table does."""
-        is_duration = row.key.metric in MEASURES and MEASURES[row.key.metric].unit == "days"
+        is_duration = row.key.metric in FIGURES and FIGURES[row.key.metric].unit == "days"
         better, worse = _HEADINGS.get(row.key.metric) or _HEADINGS["waiting" if is_duration else row.link]
         return _({"better": better, "worse": worse}.get(row.cells[self.option].judgement, LINKS[row.link]))
 
@@ -104,7 +103,8 @@ def build_chain_content(run: Run) -> ChainContent:
     """Return the content of the chain for a run that `has_chain`."""
     with use_language(run.scenario.spoken(get_language())), use_language(label_baseline()):
         ranking, answer = rank_rows(run), build_short_answer(run, "page")
-    overall = {row.key.metric: row for row in answer.rows if row.key.of_all}
+        heard = [format_row(ranking, row) for row in ranking.get_overall(BY_WORD_OF_MOUTH)]
+    overall = {row.key.metric: row for row in (*answer.rows, *heard) if row.key.of_all}
     service = [row for row in answer.rows if row.link in ("waiting", "journey")]
     quoted = [row for each in ranking.quoted for row in service if row.key == each.key]
     later = [

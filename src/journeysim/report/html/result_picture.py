@@ -19,9 +19,9 @@ from journeysim.answer import (
     describe_payoff,
     format_range_heading,
 )
+from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.workloads import STAFF_MINUTES
-from journeysim.answer.short.measures import STAFF_HOURS
-from journeysim.answer.short.table import AnswerRow
+from journeysim.answer.short.cells import AnswerRow
 from journeysim.language import _, join_sentences, translate_name
 from journeysim.report.figures.options import DOT_NOTE, compute_dot_diameter, compute_swarm_offsets
 from journeysim.report.html.page_charts import Tone, make_scale

@@ -1,0 +1,147 @@
+"""Choose the cheapest option that meets the user's targets and is not ruled out."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from journeysim.answer.decision.assessment import find_effects
+from journeysim.answer.decision.records import Choice, Finding, Verdict
+from journeysim.answer.estimates.asked_rows import find_rows
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.rows import Row
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.metric_table import METRICS
+from journeysim.scenario.questions import Question, read_questions
+from journeysim.statistics import estimate_mean, paired_difference
+from journeysim.utils.units import MINUTES_PER_DAY
+
+
+class Attempt(NamedTuple):
+    """How one option stands to one target, at the part where it does worst."""
+
+    question: Question
+    row: Row
+    target: float  # in the unit of the row
+    margin: float  # relative to the target; negative for a miss
+    is_close: bool  # whether chance could have put it on this side
+
+
+class Standing(NamedTuple):
+    """How one option stands to all the targets."""
+
+    option: OptionResult
+    attempts: tuple[Attempt, ...]
+    is_eligible: bool  # whether it may be chosen
+    is_unpriced: bool
+
+    @property
+    def worst(self) -> Attempt:
+        """The attempt with the smallest margin."""
+        return min(self.attempts, key=lambda each: each.margin)
+
+    @property
+    def is_met(self) -> bool:
+        """Whether it meets every target."""
+        return self.worst.margin >= 0
+
+
+def choose_by_target(card: Scorecard) -> Choice | None:
+    """Return the choice that the scenario's targets call for, or None if it has none."""
+    if not card.others or not (standings := rank_standings(card)):
+        return None
+    best, name = standings[0], standings[0].option.name
+    weighed = [
+        each.option.name for each in (best, *find_neighbours(standings)) if each.option is not card.baseline
+    ]
+    metric = (
+        best.worst.row.key.metric
+        if best.worst.row.key.metric in METRICS.keys() & card.baseline.metrics
+        else ""
+    )
+    texts = tuple(each.question.text for each in best.attempts)
+    if not best.is_met:
+        return Choice(
+            Verdict.NO_CHOICE, None, (Finding.of("target_missed", targets=texts),), metric, (*weighed,)
+        )
+    reason = Finding.of("target_met", option=name, targets=texts)
+    if best.option is card.baseline:
+        verdict = Verdict.KEEP if card.proposals else Verdict.NO_CHOICE
+        return Choice(verdict, None, (reason,), metric, (*weighed,))
+    return Choice(Verdict.CHOOSE, name, (reason, *find_effects(card, best.option)), metric, (*weighed,))
+
+
+def rank_standings(card: Scorecard) -> list[Standing]:
+    """Return the options from the best choice to the worst, or nothing without a target that has a figure.
+
+    Those that meet the targets are ordered by their cost, or else by their rostered hours. An option without
+    a price is not known to be cheap, so it comes after them.
+    """
+    asked = [(each, find_rows(card, each)) for each in read_questions(card.run.scenario) if each.direction]
+    if not asked or not all(rows for _question, rows in asked) or (card.others and card.is_single_sample):
+        return []
+    standings = []
+    for option in card.options:
+        attempts = [_find_attempt(question, rows, option.name) for question, rows in asked]
+        if all(attempts) and card.exclusions.get(option.name) is not Exclusion.INERT:
+            known = tuple(filter(None, attempts))
+            standings.append(
+                Standing(option, known, _is_eligible(card, option, known), _is_unpriced(card, option))
+            )
+
+    def get_order(each: Standing) -> tuple[float, ...]:
+        option = each.option
+        cost = card.compute_full_cost(option) * card.is_cost_entered(option)
+        price = each.is_unpriced, cost, _count_extra_hours(card, option), option is not card.baseline
+        return not each.is_eligible, not each.is_met, *(price * each.is_met), abs(each.worst.margin)
+
+    return sorted(standings, key=get_order) if any(each.is_eligible for each in standings) else []
+
+
+def find_neighbours(standings: Sequence[Standing]) -> list[Standing]:
+    """Return the options that put the first in context: one that was passed over, and the nearest miss."""
+    best, *others = standings
+    others.sort(key=lambda each: abs(each.worst.margin))
+    passed_over = [each for each in others if each.is_met and (each.is_unpriced or not each.is_eligible)]
+    misses = [each for each in others if best.is_met and not each.is_met]
+    return [*passed_over[: not best.is_unpriced], *misses[:1]]
+
+
+def _find_attempt(question: Question, rows: Sequence[Row], option: str) -> Attempt | None:
+    attempts = []
+    for row in rows:
+        if isinstance(question.target, str):
+            target = row.levels[question.target]
+            gap = paired_difference(row.samples[option], row.samples[question.target])
+            is_close = gap.low < 0 < gap.high
+        else:
+            target = question.target / (MINUTES_PER_DAY if row.figure.unit == "days" else 1)
+            estimate = estimate_mean(row.samples[option].values)
+            is_close = estimate.low < target < estimate.high
+        margin = round(question.direction * (row.levels[option] - target) / (abs(target) or 1.0), 9)
+        if not math.isnan(margin):
+            attempts.append(
+                Attempt(question, row, target, -math.inf if option in row.rising else margin, is_close)
+            )
+    return min(attempts, key=lambda each: each.margin, default=None)
+
+
+def _is_eligible(card: Scorecard, option: OptionResult, attempts: Sequence[Attempt]) -> bool:
+    """Return whether an option may be chosen. A target for everybody's queues says what service will do."""
+    if option is card.baseline:
+        return True
+    sets_service = any(each.row.figure.link == "waiting" and not each.question.name for each in attempts)
+    is_harmful = card.turns_customers_away(option) or card.adds_overload(option)
+    serves_too_few = card.saves_by_serving_fewer(option) and not sets_service
+    return option in card.ranked_options and not (is_harmful or serves_too_few)
+
+
+def _is_unpriced(card: Scorecard, option: OptionResult) -> bool:
+    """Return whether nothing says what an option costs. In a map without wages, its hours say it."""
+    is_priced_by_hours = _count_extra_hours(card, option) and not card.compute_total_cost(card.baseline)
+    return not (option is card.baseline or card.is_cost_entered(option) or is_priced_by_hours)
+
+
+def _count_extra_hours(card: Scorecard, option: OptionResult) -> int:
+    return round(sum(work.rostered_hours.change for work in card.get_workloads(option)))

@@ -1,0 +1,137 @@
+"""The level and the samples of any figure in the catalogue, whether a run stores it or not.
+
+A formula is applied to the means of its metrics, and its samples are those of its tangent (the delta method).
+That also suits a replayed log, whose samples are pseudo-values and cannot be divided by one another.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+
+from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
+from journeysim.answer.estimates.compared_run import ComparedRun
+from journeysim.answer.estimates.comparison import CUSTOMERS, RETENTION, SERVED, OptionComparer
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.metric_table import FIGURES
+from journeysim.statistics import Samples
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
+
+_STEP = 2.0**-16
+"""The fraction of each sample's distance from the mean at which a formula's slope is taken."""
+
+
+@dataclass(frozen=True)
+class _Place:
+    """The metrics of one option at one place. Each is its mean, followed by a step towards every sample."""
+
+    card: OptionComparer
+    run: ComparedRun
+    option: str
+    key: MetricKey
+
+    def __call__(self, metric: str, **elsewhere: Any) -> FloatArray:
+        values = self.run._sample_table.get(self.option, self.key._replace(metric=metric, **elsewhere)).values
+        mean = _average(values)
+        return np.append(mean, mean + _STEP * (values - mean))
+
+    def sum_months(self, metric: str) -> FloatArray:
+        """Return a monthly metric in the place's month or, without one, over the whole horizon."""
+        months = [self.key.month] if self.key.month else range(1, max(self.card.months, 1) + 1)
+        return np.asarray(np.sum([self(metric, month=month) for month in months], axis=0))
+
+    @property
+    def open_days(self) -> float:
+        """The open days of the baseline's year, to which daily metrics refer."""
+        return count_open_days_per_year(self.run.scenario.baseline_option)
+
+
+def _average(values: FloatArray) -> float:
+    known = values[~np.isnan(values)]
+    return float(known.mean()) if known.size else math.nan
+
+
+def _compute_unserved(at: _Place) -> FloatArray:
+    attended = at(SERVED) + np.nan_to_num(at("failed_fraction")) + np.nan_to_num(at("in_progress_fraction"))
+    return np.asarray(np.maximum(1 - attended, 0.0))
+
+
+def _compute_queue_unserved(at: _Place) -> FloatArray:
+    """Return the unserved among those who need a queue, including those whom an option keeps away."""
+    admitted = np.nan_to_num(at(SERVED) / _Place(at.card, at.card.run, at.option, at.key)(SERVED), nan=1.0)
+    concerned = 1 - admitted * (1 - at("queued_fraction"))
+    return np.where(concerned > 0, np.minimum(_compute_unserved(at) / concerned, 1.0), math.nan)
+
+
+def _compute_drop_outs(at: _Place) -> FloatArray:
+    """Return the share of a need's cases that are lost at a step or, for a need or all, at any step."""
+    if at.key.scope not in ("all", "need"):
+        return at("lost_per_day") / at("cases_per_day", scope="need", name=at.key.name.partition(": ")[0])
+    prefix = at.key.name and f"{at.key.name}: "
+    steps = (key for key in at.run._sample_table.values[at.option] if key.metric == "lost_per_day")
+    lost = [at(key.metric, scope=key.scope, name=key.name) for key in steps if key.name.startswith(prefix)]
+    return np.asarray((np.sum(lost, axis=0) if lost else math.nan) / at("cases_per_day"))
+
+
+def _count_kept(at: _Place) -> FloatArray:
+    return at("retained", month=at.key.month or at.card.months)
+
+
+_FORMULAS: Mapping[str, Callable[[_Place], FloatArray]] = {
+    "unserved_fraction": _compute_unserved,
+    "queue_unserved_fraction": _compute_queue_unserved,
+    "queue_callback_fraction": lambda at: at("callback_fraction") / at("queued_fraction"),
+    "abandoned_per_day": lambda at: at("reneged_fraction") * at("visits_per_day"),
+    "volume_per_day": lambda at: at("files_per_day" if at.key.scope == "work" else "visits_per_day"),
+    "successes_per_year": lambda at: at("successes_per_day") * at.open_days,
+    "staff_hours_per_year": lambda at: at("staff_min_per_day") / 60 * at.open_days,
+    "drop_out_fraction": _compute_drop_outs,
+    "step_days": lambda at: at("duration_mean_min") / MINUTES_PER_DAY,
+    "step_min": lambda at: np.nan_to_num(at("wait_mean_min")) + at("service_mean_min"),
+    "unsatisfied_fraction": lambda at: 1 - at(at.card.satisfaction_metric),
+    "visits_per_customer": lambda at: (
+        MONTHS_PER_YEAR * at.sum_months("visits") / at.sum_months("customer_months")
+    ),
+    "acquired_by_word_of_mouth": lambda at: at("acquired") * at("acquired_by_word_of_mouth_fraction"),
+    "customers_kept": _count_kept,
+    "customers_won": lambda at: at(CUSTOMERS) - _count_kept(at),
+    "value_lost": lambda at: at("lost") * at("customer_lifetime_value", month=0, **_find_owner(at.key)),
+    # These metrics are not stored for every month or segment.
+    CUSTOMERS: lambda at: at("customers"),
+    "share_end": lambda at: at("share"),
+    "complaints": lambda at: at(
+        "complaints", scope="complaint", name="complain" if at.key.scope == "all" else ""
+    ),
+    RETENTION: lambda at: at("retained") / at("retained", month=at.card.months) * at(RETENTION, month=0),
+    "churn_per_year": lambda at: 1 - (1 - at("lost") / at.sum_months("customer_months")) ** MONTHS_PER_YEAR,
+}
+
+
+def _find_owner(key: MetricKey) -> dict[str, str]:
+    """Return the place whose lifetime value applies to a part: its own segment, or else all customers."""
+    return {} if key.scope == "segment" else {"scope": "all", "name": ""}
+
+
+def read_figure(
+    card: OptionComparer, option: str, key: MetricKey, run: ComparedRun | None = None
+) -> tuple[float, Samples]:
+    """Return an option's level and samples of a figure as a row shows it, or NaN if it has none.
+
+    Shares are in percent, and totals per year. By default, ``run`` is the one on equal terms.
+    """
+    run, figure = card.comparable_run if run is None else run, FIGURES[key.metric]
+    samples = run._sample_table.get(option, key)
+    level, values = _average(samples.values), samples.values
+    if math.isnan(level) and key.metric in _FORMULAS:
+        with np.errstate(all="ignore"):
+            results = _FORMULAS[key.metric](_Place(card, run, option, key))
+            level = float(results[0]) if math.isfinite(results[0]) else math.nan
+            values = np.round(level + (results[1:] - level) / _STEP, 9)  # rounding errors must not seem real
+    is_yearly = figure.is_total and card.months and not key.month
+    factor = MONTHS_PER_YEAR / card.months if is_yearly else figure.factor
+    return level * factor, samples.with_values(values * factor)

@@ -1,0 +1,184 @@
+"""A row of the short answer in the current language: its label, and a cell for every option."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, SATISFIED_CASES
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.rows import Row
+from journeysim.answer.metric_columns import format_currency, format_part_name, format_scoped_name
+from journeysim.answer.remarks import format_days_phrase
+from journeysim.answer.short.accounts import round_amount
+from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.wording.figures import (
+    UNCERTAIN_MARK,
+    format_need,
+    format_signed,
+    format_target,
+    quote_name,
+)
+from journeysim.branch import compute_queueing_share
+from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_plural
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
+from journeysim.metric_table import MetricEntry
+from journeysim.statistics import finite_or_none
+from journeysim.utils.units import WEEKDAYS
+
+_CHANGES = (BY_WORD_OF_MOUTH, "retained_by_word_of_mouth", NPV_BY_WORD_OF_MOUTH, *NPV_PARTS)
+"""The metrics that are differences from the baseline."""
+_NEARLY_ALL = 0.99
+_DAY_NAMES = ("Mondays", "Tuesdays", "Wednesdays", "Thursdays", "Fridays", "Saturdays", "Sundays")
+_PLACES = {
+    **dict.fromkeys(("touchpoint", "work", "branch", "need_step"), gettext_noop(" at {name}")),
+    **dict.fromkeys(("segment", "state"), gettext_noop(" among {name}")),
+    "need": gettext_noop(" in the {name} journey"),
+    "channel": gettext_noop(" in the {name} channel"),
+    "staff": gettext_noop(" of {name}"),
+    "source_touchpoint": gettext_noop(" about {name}"),
+}
+
+
+@dataclass(frozen=True)
+class Cell:
+    """One option's figure in a row."""
+
+    text: str = ""
+    value: float = math.nan  # in the unit of the label, with shares in percent
+    judgement: str = ""  # "better" or "worse" than the baseline, "uncertain", or empty
+
+
+@dataclass(frozen=True)
+class AnswerRow:
+    """A row of the answer's table."""
+
+    link: str  # a key of `LINKS`
+    key: MetricKey
+    label: str  # indented if it is a part of the row above
+    cells: Mapping[str, Cell]  # by option
+    decimals: int = 0
+    is_change: bool = False  # whether the figures are differences from the baseline
+    figure: str = ""  # the figure that the key's metric is `shown_as`, if any
+    spare: int = 0  # in an answer that is too long, the rows with the highest number go; never those with 0
+    is_asked: bool = False
+
+    def to_document(self) -> dict[str, Any]:
+        """Return the row as JSON-compatible data."""
+        cells = [
+            {"option": option, **vars(cell), "value": finite_or_none(cell.value)}
+            for option, cell in self.cells.items()
+        ]
+        key = self.key._replace(metric=self.figure or self.key.metric)
+        return {"link": self.link, **key._asdict(), "label": self.label.strip(), "cells": cells}
+
+
+def format_row(ranking: Ranking, row: Row) -> AnswerRow:
+    """Return a row with its label and the text of its cells."""
+    cells = {option: _format_cell(row, option) for option in row.levels}
+    is_change = row.key.metric in _CHANGES
+    if is_change:
+        cells[ranking.card.baseline.name] = Cell()
+    label = name_row(ranking, row)
+    return AnswerRow(row.figure.link, row.key, label, cells, row.decimals, is_change, row.figure.name)
+
+
+def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
+    """Return a row's label, or the subject of a sentence about it."""
+    key, figure, place = row.key, row.figure, format_place(row.key)
+    if as_subject and ".." in key.name and key.of_some_days:
+        place = _(" on the days affected")
+    if figure.is_total and not key.month:
+        place = _(" a year{place}").format(place=place)
+    template = _get_template(figure, as_subject=as_subject)
+    text = template.format(
+        place=_name_base(ranking, row).format(place="" if key.month and "{months}" in template else place),
+        target=format_target(ranking.card),
+        months=format_months(key.month or ranking.months),
+        year=format_months(min(ranking.months, MONTHS_PER_YEAR)),
+    )
+    unit = (
+        format_currency(ranking.card.currency) if figure.is_money else _("min") * (figure.unit == "minutes")
+    )
+    return _("{first}, {second}").format(first=text, second=unit) if unit and not as_subject else text
+
+
+def _get_template(figure: MetricEntry, *, as_subject: bool) -> str:
+    if own := figure.subject if as_subject else figure.row:
+        return LocalisedText(own)[get_language()]
+    name = figure.phrase if as_subject else figure.labels[get_language()].removeprefix("the ")
+    return _("{figure}{place}").format(figure=name, place="{place}")
+
+
+def _name_base(ranking: Ranking, row: Row) -> str:
+    """Return a template that adds to a place whom a figure covers, if not everybody there queues."""
+    card, key = ranking.card, row.key._replace(metric="queued_fraction")
+    if row.base == "visits" and row.figure.base == "queue":
+        return _("{place} (all visits)") if ranking.options else "{place}"
+    shares = [each.estimates[key].mean for each in card.options if key in each.estimates]
+    if not shares and row.base and key.of_all:  # a run of an earlier version
+        shares = [compute_queueing_share(each.journey) for each in card.definitions.values()]
+    is_ambiguous = row.figure.is_share or card.waits_cover_all_visits
+    if not (row.base and is_ambiguous and any(share < _NEARLY_ALL for share in shares)):
+        return "{place}"
+    return _("{place} (all visits)") if row.base == "visits" else _("{place} (of those who queue)")
+
+
+def format_months(months: int) -> str:
+    """Return a number of months with its unit."""
+    return translate_plural("{n} month", "{n} months", months).format(n=months)
+
+
+def format_place(key: MetricKey) -> str:
+    """Return the words that limit a measure to a place or time, such as ' at "counter"'."""
+    if key.month:
+        return _(" in month {n}").format(n=key.month)
+    if key.of_some_days and key.name in WEEKDAYS and get_language() == "en":
+        return f" on {_DAY_NAMES[WEEKDAYS.index(key.name)]}"
+    if key.of_some_days:
+        return _(" {days}").format(days=format_days_phrase(key.name))
+    if key.scope == "half_hour":
+        return _(" around {time}").format(time=key.name)
+    name = format_part_name(key.name) if key.scope == "reason" else format_scoped_name(key.scope, key.name)
+    if key.scope in ("need_step", "need_delay"):
+        name = name.partition(": ")[2]
+    first, *second = (quote_name(format_need(each)) for each in name.split(" -> ", key.scope == "need_delay"))
+    if second:
+        return _(" between {first} and {second}").format(first=first, second=second[0])
+    return key.name and _(_PLACES.get(key.scope, gettext_noop(" for {name}"))).format(name=first)
+
+
+def format_figure(row: Row, level: float) -> str:
+    """Format a level as the row's cells show it."""
+    if row.figure.is_money:
+        return format_amount(round_amount(level), is_signed=level < 0 or row.key.metric in _CHANGES)
+    if row.key.metric in _CHANGES or round(level, row.decimals) < 0:
+        return format_signed(level, row.decimals)
+    return f"{level:z,.{row.decimals}f}" + "%" * (row.figure.unit == "share")
+
+
+def _format_cell(row: Row, option: str) -> Cell:
+    level = row.levels[option]
+    if option in row.rising:
+        return Cell(_("rising"))
+    if math.isnan(level):
+        return Cell("-")
+    if option in row.mixed and row.key.metric == SATISFIED_CASES:
+        return Cell(_("other mix"), level)
+    if row.is_visible(option) and option not in row.clear:
+        return Cell(format_figure(row, level) + UNCERTAIN_MARK, level, "uncertain")
+    return Cell(format_figure(row, level), level, {1: "better", -1: "worse"}.get(row.judge(option), ""))
+
+
+def format_amount(amount: float, *, is_signed: bool = False, scale: float = 0.0) -> str:
+    """Format a rounded amount. With a ``scale``, the largest amount beside it, English abbreviates it too."""
+    if get_language() == "zh":
+        units, scale = {1e8: "亿", 1e4: "万"}, scale or abs(amount)
+    else:
+        units = {1e6: "M", 1e3: "k"}
+    size = next((size for size in units if scale >= max(size, 1e4) and amount), 1)
+    text = format_signed(amount / size, 4).rstrip("0").rstrip(".") or "0"
+    return (text if is_signed else text.lstrip("+\N{MINUS SIGN}")) + units.get(size, "")

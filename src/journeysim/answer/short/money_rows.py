@@ -1,0 +1,157 @@
+"""The last rows of the short answer: what each option costs and earns, and its NPV with its parts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.gain_sources import FROM_COSTS, split_npv
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.uncertainty import Spread
+from journeysim.answer.metric_columns import format_currency
+from journeysim.answer.short.accounts import Account, round_amount
+from journeysim.answer.short.cells import AnswerRow, Cell, format_amount
+from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.wording.figures import (
+    UNCERTAIN_MARK,
+    format_exclusion,
+    format_range_heading,
+)
+from journeysim.language import LocalisedText, _, get_language
+from journeysim.market.projection.metrics import NPV_PARTS
+from journeysim.metric_table import FIGURES
+
+NPV_RANGE, PAYBACK_YEAR, BEHIND_YEAR = "npv_range", "pays_back_in_year", "falls_behind_in_year"
+
+
+def build_money_rows(ranking: Ranking) -> Iterator[AnswerRow]:
+    """Yield the rows of the last link."""
+    card = ranking.card
+    if not ranking.options:
+        cost = round_amount(card.compute_total_cost(card.baseline) * card.periods_per_year)
+        cells = {ranking.subject: Cell(format_amount(cost), cost)} if cost > 0 else {}
+        rows = _build_money_row(ranking, "cost_per_year", _("running cost{unit} a year"), cells)
+        yield from (replace(row, is_change=False) for row in rows)
+        return
+    shown = [ranking.accounts[option.name] for option in ranking.options]
+    yield from _build_cost_rows(ranking)
+    if not card.uses_npv and any(each.income and each.running_cost for each in shown):
+        labels = _("net gain{unit} a year"), _("net loss{unit} a year"), _("loses {amount}")
+        yield from _build_amount_row(ranking, "net_gain_per_year", lambda each: each.net_gain, labels)
+    if card.uses_npv:
+        yield from _build_npv_rows(ranking)
+    elif card.has_market and NPV in card.baseline.metrics:
+        label, empty = _("NPV: needs margin_per_year"), dict.fromkeys(ranking.accounts, Cell("-"))
+        yield from _build_money_row(ranking, NPV, label, empty)
+    freed = {name: each.freed.hours for name, each in ranking.accounts.items() if each.freed}
+    cells = {name: Cell(f"{hours:,.0f}", hours) for name, hours in freed.items()}
+    yield from _build_money_row(
+        ranking, "freed_hours_per_year", _("hours freed a year (no cash saving)"), cells
+    )
+
+
+def _build_cost_rows(ranking: Ranking) -> Iterator[AnswerRow]:
+    zeros = {
+        option.name: Cell(_("not entered")) if account.is_cost_missing else Cell(_("none"), 0.0)
+        for option in ranking.card.proposals
+        if not (account := ranking.accounts[option.name]).one_off_cost
+    }
+    labels = _("extra cost{unit} a year"), _("saving{unit} a year"), _("saves {amount}")
+    yield from _build_amount_row(
+        ranking, "extra_cost_per_year", lambda each: each.running_cost, labels, zeros
+    )
+    labels = _("one-off cost{unit}"), _("one-off saving{unit}"), _("saves {amount}")
+    yield from _build_amount_row(ranking, "one_off_cost", lambda each: each.one_off_cost, labels)
+    labels = _("outcome value gained{unit} a year"), _("outcome value lost{unit} a year"), _("loses {amount}")
+    yield from _build_amount_row(ranking, "extra_value_per_year", lambda each: each.income, labels)
+
+
+def _build_amount_row(
+    ranking: Ranking,
+    metric: str,
+    get_amount: Callable[[Account], float],
+    labels: tuple[str, str, str],
+    zeros: Mapping[str, Cell] | None = None,
+) -> list[AnswerRow]:
+    """Return a row whose words replace minus signs. The values of its cells keep their signs.
+
+    ``labels`` are the usual label, the label if every amount is negative, and else the text of such a cell.
+    """
+    amounts = {name: amount for name, account in ranking.accounts.items() if (amount := get_amount(account))}
+    is_reversed = max(amounts.values(), default=0.0) < 0
+    cells = dict(zeros or {})
+    for name, amount in amounts.items():
+        template = labels[2] if amount < 0 and not is_reversed else "{amount}"
+        cells[name] = Cell(template.format(amount=format_amount(amount)), amount)
+    return _build_money_row(ranking, metric, labels[is_reversed], cells)
+
+
+def _build_npv_rows(ranking: Ranking) -> Iterator[AnswerRow]:
+    card, ranges, months = ranking.card, {}, {}
+    means = {name: Cell(format_exclusion(exclusion)) for name, exclusion in card.exclusions.items()}
+    for option in card.others:
+        name, account = option.name, ranking.accounts[option.name]
+        if (npv := account.npv) is None:
+            continue
+        gains, text = card.get_gain_distribution(option), format_amount(npv.mean, is_signed=True)
+        if gains.is_significant or gains.pays_off or not npv.mean:
+            means[name] = Cell(text, npv.mean, "better" if npv.mean > 0 else "worse" if npv.mean else "")
+        else:
+            means[name] = Cell(text + UNCERTAIN_MARK, npv.mean, "uncertain")
+        ranges[name] = Cell(_format_range(npv))
+        if account.break_even_month and gains.pays_off:
+            months[name] = Cell(str(account.break_even_month), account.break_even_month)
+    yield from _build_money_row(ranking, NPV, _("3-year NPV{unit}"), means)
+    heading = f"  {format_range_heading(card.baseline.replications)}"
+    yield from _build_money_row(ranking, NPV_RANGE, heading, {} if card.is_single_sample else ranges)
+    yield from _build_part_rows(ranking)
+    yield from _build_money_row(ranking, "break_even_month", _("breaks even in month"), months)
+    yield from _build_turning_rows(ranking)
+
+
+def _build_part_rows(ranking: Ranking) -> Iterator[AnswerRow]:
+    """Yield the parts of the NPVs. They go last from an answer that is too long, and all at once."""
+    card = ranking.card
+    parts = {option.name: split_npv(card, option) for option in card.others if card.has_npv(option)}
+    for part in (*NPV_PARTS, FROM_COSTS):
+        amounts = {name: each[part] for name, each in parts.items() if part in each}
+        cells = {
+            name: Cell(format_amount(amount, is_signed=True), amount) for name, amount in amounts.items()
+        }
+        label = "  " + LocalisedText(FIGURES[part].row or {})[get_language()]
+        if cells:  # even for an option without a column, whose parts must add up under --details
+            yield replace(_complete_row(ranking, part, label, cells), spare=1)
+
+
+def _build_turning_rows(ranking: Ranking) -> Iterator[AnswerRow]:
+    labels = {
+        PAYBACK_YEAR: _("pays back in year (extrapolated)"),
+        BEHIND_YEAR: _("falls behind in year (extrapolated)"),
+    }
+    for metric, label in labels.items():
+        cells = {
+            name: Cell(str(each.turning_year), each.turning_year)
+            for name, each in ranking.accounts.items()
+            if each.npv and each.turning_year and (each.npv.mean > 0) == (metric == BEHIND_YEAR)
+        }
+        yield from _build_money_row(ranking, metric, label, cells)
+
+
+def _format_range(npv: Spread) -> str:
+    low, high = (format_amount(end, is_signed=True, scale=max(map(abs, npv))) for end in npv[1:])
+    return _("{low} to {high}").format(low=low, high=high)
+
+
+def _build_money_row(ranking: Ranking, metric: str, label: str, cells: Mapping[str, Cell]) -> list[AnswerRow]:
+    """Return a row of the last link, or nothing if none of the shown options has a cell."""
+    if not any(option.name in cells for option in (ranking.result, *ranking.options)):
+        return []
+    return [_complete_row(ranking, metric, label, cells)]
+
+
+def _complete_row(ranking: Ranking, metric: str, label: str, cells: Mapping[str, Cell]) -> AnswerRow:
+    currency = format_currency(ranking.card.currency)
+    label = label.format(unit=currency and _("{first}, {second}").format(first="", second=currency))
+    complete = {name: cells.get(name, Cell()) for name in ranking.card.definitions}
+    return AnswerRow("money", MetricKey("all", "", metric), label, complete, is_change=True)
