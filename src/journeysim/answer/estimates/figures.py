@@ -78,6 +78,13 @@ def _compute_drop_outs(at: _Place) -> FloatArray:
     return np.asarray((np.sum(lost, axis=0) if lost else math.nan) / at("cases_per_day"))
 
 
+def _value_lost_customers(at: _Place) -> FloatArray:
+    """Return the customers lost at the baseline's lifetime value, so that all options share one price."""
+    owner = at.key if at.key.scope == "segment" else MetricKey("all", "", "")
+    usual = _Place(at.card, at.run, at.card.baseline.name, owner)
+    return at("lost") * usual("customer_lifetime_value", month=0)
+
+
 def _count_kept(at: _Place) -> FloatArray:
     return at("retained", month=at.key.month or at.card.months)
 
@@ -100,7 +107,7 @@ _FORMULAS: Mapping[str, Callable[[_Place], FloatArray]] = {
     "acquired_by_word_of_mouth": lambda at: at("acquired") * at("acquired_by_word_of_mouth_fraction"),
     "customers_kept": _count_kept,
     "customers_won": lambda at: at(CUSTOMERS) - _count_kept(at),
-    "value_lost": lambda at: at("lost") * at("customer_lifetime_value", month=0, **_find_owner(at.key)),
+    "value_lost": _value_lost_customers,
     # These metrics are not stored for every month or segment.
     CUSTOMERS: lambda at: at("customers"),
     "share_end": lambda at: at("share"),
@@ -110,11 +117,6 @@ _FORMULAS: Mapping[str, Callable[[_Place], FloatArray]] = {
     RETENTION: lambda at: at("retained") / at("retained", month=at.card.months) * at(RETENTION, month=0),
     "churn_per_year": lambda at: 1 - (1 - at("lost") / at.sum_months("customer_months")) ** MONTHS_PER_YEAR,
 }
-
-
-def _find_owner(key: MetricKey) -> dict[str, str]:
-    """Return the place whose lifetime value applies to a part: its own segment, or else all customers."""
-    return {} if key.scope == "segment" else {"scope": "all", "name": ""}
 
 
 def read_figure(

@@ -14,6 +14,7 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.short.asked_figures import (
+    MAX_PARTS,
     describe_break_even,
     describe_money,
     describe_rows,
@@ -37,7 +38,7 @@ from journeysim.language import _, get_language, join_sentences
 from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import OF_WHOLE_OPTIONS, PARTS, Question
 
-_MAX_PARTS, _MAX_FIGURES = 6, 10
+_MAX_FIGURES = 10
 
 
 class Opening(NamedTuple):
@@ -63,7 +64,7 @@ def answer_questions(
             worst = [
                 each.row for best in standings[:1] for each in best.attempts if each.question == question
             ]
-            shown = [*{row.key: row for row in (*worst, *rows)}.values()][: _MAX_PARTS // len(questions)]
+            shown = [*{row.key: row for row in (*worst, *rows)}.values()][: MAX_PARTS // len(questions)]
             leading += _format_rows(ranking, shown)
         if not text:
             absences.append(_explain_absence(ranking, question))

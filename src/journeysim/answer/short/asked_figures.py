@@ -28,20 +28,21 @@ from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import Question
 from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
 
-_MAX_OPTIONS = 3
+MAX_PARTS, _MAX_OPTIONS = 6, 3
 _PASSED = 0.1
 """An effect has passed once it stays below this fraction of its peak."""
 
 
 def order_parts(ranking: Ranking, rows: Sequence[Row]) -> list[Row]:
-    """Put the part that changes most first or, without options, the worst. Months follow their peak."""
+    """Put the part that changes most first or, without options, the worst. Months are spaced out."""
     subject = ranking.subject
     rows = [row for row in rows if row.key.scope != "half_hour" or row.reach >= MIN_HOUR_REACH] or rows
     if not ranking.options:
         return sorted(rows, key=lambda row: row.reference * (row.figure.sign or -1))
     ranked = sorted(rows, key=lambda row: (not row.is_changed(subject), -abs(row.get_change(subject))))
     if rows and (peak := ranked[0].key.month):
-        return sorted(rows, key=lambda row: (row.key.month < peak, abs(row.key.month - peak)))
+        step = math.ceil(ranking.months / MAX_PARTS)
+        return sorted(rows, key=lambda row: ((row.key.month - peak) % step, abs(row.key.month - peak)))
     return ranked
 
 
@@ -130,9 +131,11 @@ def _describe_changes(ranking: Ranking, rows: Sequence[Row]) -> str:
     else:  # whoever pays for the gain, or else the next largest change
         changed = (row for row in others if row.is_changed(subject))
         second = sorted(changed, key=lambda row: row.get_change(subject) * first.get_change(subject) > 0)[:1]
-        text = join_clauses(
-            [Clause(row.judge(subject), describe_change(ranking, row)) for row in (first, *second)]
-        )
+        clauses = [Clause(first.judge(subject), describe_change(ranking, first))]
+        for row in second:
+            name = _("that{place}").format(place=format_place(row.key))
+            clauses.append(Clause(row.judge(subject), describe_change(ranking, row, name)))
+        text = join_clauses(clauses)
     return _("With {option}, {changes}").format(option=quote_name(subject), changes=text)
 
 

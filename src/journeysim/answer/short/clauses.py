@@ -54,10 +54,10 @@ def join_clauses(clauses: Sequence[Clause], *, share_subject: bool = False) -> s
     return text
 
 
-def describe_change(ranking: Ranking, row: Row) -> str:
+def describe_change(ranking: Ranking, row: Row, name: str = "") -> str:
     """Describe the subject's change in a row, such as "the mean wait falls from 2.4 to 1.0 min"."""
     return _("{metric} {changes} from {before} to {after}").format(
-        metric=name_row(ranking, row, as_subject=True),
+        metric=name or name_row(ranking, row, as_subject=True),
         changes=_("rises") if row.get_change(ranking.subject) > 0 else _("falls"),
         before=format_figure(row, row.reference),
         after=format_with_unit(ranking, row, row.levels[ranking.subject]),
