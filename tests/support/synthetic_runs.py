@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import cache
 
+import numpy as np
 import polars as pl
 
 from journeysim.answer.finished_run import Run
@@ -93,3 +94,13 @@ def make_run(
         pl.DataFrame(rows, schema=columns, orient="row").select(list(METRICS_SCHEMA)).cast(METRICS_SCHEMA)
     )
     return build_run_data(Run, scenario, metrics, engine="compiled")
+
+
+def make_turning_npv(sign):
+    """Return the changes of a "Plan" whose growing gain (or loss) overtakes a fixed cost, and the year."""
+    years = np.arange(1, 121) / 12
+    ahead = np.cumsum(sign * (9000 * (1 - 0.81**years) - 4000) * 1.1**-years)
+    market = {"churn_per_year": (0.1, 0), "share_end": (0.5, 0)}
+    plan = {f"ahead/{month}/worth": (total, month) for month, total in enumerate(ahead[:36], 1)}
+    plan |= {"worth_3_years": (ahead[35], 36), "staff_cost_per_year": (sign * 48_000, 0)}
+    return {"Today": market, "Plan": market | plan}, int(np.ceil(years[ahead * sign > 0][0]))

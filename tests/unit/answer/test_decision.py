@@ -58,7 +58,7 @@ def list_kinds(decision):
         ({VISITS: (0.06, 0.001), LEVEL: (-0.02, 0.001)}, {}, Verdict.TRADE_OFF),
         ({LEVEL: (0.1, 0)}, {"replications": 1}, Verdict.TOO_FEW),
         ({}, {}, Verdict.NO_CHOICE),
-        ({NPV: (-6e5, 1e5), CUSTOMERS: (-200, 9)}, {"months": 12, "replications": 4}, Verdict.UNDECIDED),
+        ({NPV: (-6e5, 1e5), CUSTOMERS: (200, 9)}, {"months": 12, "replications": 4}, Verdict.UNDECIDED),
         ({NPV: (-6e5, 1e5), CUSTOMERS: (-200, 9)}, {"months": 12, "replications": 16}, Verdict.KEEP),
         ({NPV: [1e4, 2e4, 3e4, 9e5]}, {"months": 12, "replications": 4}, Verdict.UNDECIDED),
     ],

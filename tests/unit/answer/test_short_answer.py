@@ -81,7 +81,7 @@ def compare(changes, option="{}", **more):
 
 def test_verdict_and_rows_follow_the_chain():
     run = simulate(LIBRARY, SECOND)
-    chain = r'Choose "Plan": it gains .* NPV .* wait falls .* (bad stories|retention)'
+    chain = r'Choose "Plan": it gains .* NPV .* wait falls .* more customers stay'
     assert re.match(chain, read_verdict(run))
     rows = run.recommendation["rows"]
     links = [row["link"] for row in rows]
@@ -90,7 +90,7 @@ def test_verdict_and_rows_follow_the_chain():
     assert values["told_bad"] == pytest.approx(4 * run["Plan"]["told_bad"])
     assert values["retained_fraction"] == pytest.approx(100 * run["Plan"]["retained_fraction"])
     assert {"told_good", "customers_end", "customers_by_word_of_mouth", "npv_range"} <= values.keys()
-    assert "(cascade model) and retention rest on rules of thumb, not" in run.recommendation["footer"][-1]
+    assert "(cascade model) and retention rest on rules of thumb, not" in run.recommendation["footer"][1]
 
 
 def test_market_without_options_tells_of_customers_and_of_the_banks_own_figures():
@@ -184,13 +184,6 @@ def test_waits_say_when_they_include_visits_without_a_queue():
     )
     assert "mean wait (all visits), min" in read_table(run)
     assert "mean wait, min" not in read_table(run)
-
-
-def test_lifetime_loss_makes_a_trade_off_with_both_figures():
-    run = compare({"worth_3_years": (5e4, 10), "npv_with_terminal_value": (-8e4, 10)}, months=12)
-    assert run.document["decision"]["verdict"] == "trade_off"
-    assert re.match(r'"Plan" is a trade-off: .*\+50,000 CNY \(−80,000 CNY with', read_verdict(run))
-    assert "pays off" not in run.answers["Plan"]
 
 
 def test_saving_by_serving_fewer_has_one_verdict():

@@ -43,8 +43,8 @@ def test_changes_of_sign_and_order_are_found(fewer, more, expected):
 @pytest.mark.parametrize(
     ("language", "words"), [("en", "Fewer turns from a gain into a loss of 1"), ("zh", "“Fewer”由盈转亏")]
 )
-def test_a_gain_that_lifetime_value_reverses_is_a_trade_off(language, words):
+def test_a_gain_that_lifetime_value_reverses_is_noted_but_does_not_decide(language, words):
     with use_language(language):
         advice = explain_choice(build_run((1, -1), (-1, 2)))
-    assert (advice.option, advice.undecided) == (None, "Fewer")
+    assert (advice.option, advice.undecided) == ("Fewer", None)
     assert words in " ".join(advice.sentences)

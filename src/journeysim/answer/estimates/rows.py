@@ -173,7 +173,8 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
     """Return the very figure that a key names; see `read_row`."""
     figure, run, base = FIGURES[key.metric], card.comparable_run, FIGURES[key.metric].base
     if key.metric in (MEAN_WAIT, P90_WAIT, SERVICE_LEVEL) and card.waits_cover_all_visits:
-        if is_asked or figure.is_share:
+        has_queue = any(each.metrics[MEAN_WAIT].n for each in card.run.options)
+        if has_queue and (is_asked or figure.is_share):
             run = card.run
         elif key.scope not in ("touchpoint", "half_hour", "need"):
             base = "visits"

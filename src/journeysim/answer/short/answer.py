@@ -54,7 +54,7 @@ class ShortAnswer:
         columns, rows, previous = self.list_columns(options), [], ""
         for row in self.rows:
             heading = _("Asked") if row.is_asked else _(LINKS[row.link])
-            if any(texts := [row.cells[name].text for name in columns]):
+            if any(texts := [row.cells[name].text for name in columns]) or len(columns) == 1:
                 rows.append((heading * (heading != previous), row.label, *texts))
                 previous = heading
         legend = map(add_full_stop, explain_marks([text for row in rows for text in row[2:]]))

@@ -10,6 +10,7 @@ from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.short.cells import (
     AnswerRow,
+    format_place,
     name_row,
 )
 from journeysim.answer.short.clauses import (
