@@ -7,6 +7,7 @@ from rich.cells import cell_len
 
 from journeysim.answer.recommendation import describe_reasons, recommend_option
 from journeysim.answer.short.answer import build_short_answer
+from journeysim.answer.tables.details import list_findings
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 
@@ -55,3 +56,11 @@ def check_short_answer(run):
             shown.append(f"{cells[-1].value - cells[0].value:,.0f}")
     assert {*figures} <= {*re.findall(FIGURE, " ".join(shown))}, verdict
     return len(figures)
+
+
+def read_findings(run):
+    """Return the lines below each option in ``--details``, apart from confidence intervals."""
+    return {
+        name: [line for line in lines if not line.startswith("The 95%")]
+        for name, lines in list_findings(run, "terminal")
+    }

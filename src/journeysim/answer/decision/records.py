@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import dataclass, field, fields, is_dataclass
 from datetime import date
 from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any, ClassVar
@@ -152,11 +152,15 @@ class Decision(Choice):
     caveats: tuple[Finding, ...]  # the sample size, followed by the assumptions and limits
     main_caveats: tuple[Finding, ...]  # the few that fit on a terminal
     notes: tuple[Finding, ...]  # on how the scenario was simulated
+    # The reasons again, as the details list them: those on the whole run, and those on each option.
+    overall: tuple[Finding, ...] = ()
+    by_option: Mapping[str, tuple[Finding, ...]] = field(default_factory=dict)
 
     def to_document(self) -> dict[str, Any]:
         """Return the decision as JSON-compatible data."""
         document = {"verdict": self.verdict.value, "option": self.option, **_serialise(self)}
         document["options"] = [{"name": name, **each} for name, each in document["options"].items()]
+        del document["overall"], document["by_option"]
         return document
 
 

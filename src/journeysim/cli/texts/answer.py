@@ -20,7 +20,7 @@ from journeysim.answer import (
 )
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer, lay_out_in_full
-from journeysim.answer.tables.details import list_remarks
+from journeysim.answer.tables.details import list_findings, list_remarks
 from journeysim.errors import format_command, format_report_hint
 from journeysim.language import (
     _,
@@ -70,10 +70,21 @@ def format_answer(run: Run, width: int = DEFAULT_WIDTH, *, in_full: bool = False
         indent = compute_label_indent(*(label for label, _lines in remarks), _("Next steps"))
         below = [line for label, texts in remarks for line in format_labelled(label, texts, indent, width)]
         below += format_labelled(_("Next steps"), commands, indent, sys.maxsize)
-        return "\n".join([*title, *above, *lay_out_in_full(answer, width), "", *below])
+        return "\n".join(
+            [*title, *above, *lay_out_in_full(answer, width), "", *_format_findings(run, width), *below]
+        )
     room = MAX_LINES - 1 - len(above) - len(commands[:1])
     lines = [*above, *lay_out_answer(answer, _("add --details"), width, room), *commands[:1]]
     return "\n".join([*(title if len(title) + len(lines) <= MAX_LINES else title[:1]), *lines])
+
+
+def _format_findings(run: Run, width: int) -> list[str]:
+    """Return each option's name with its findings below, and an empty line after the last."""
+    lines = []
+    for heading, findings in list_findings(run, "terminal"):
+        lines += wrap_text(heading, "", width)
+        lines += [line for text in findings for line in format_labelled("  -", [text], 4, width)]
+    return [*lines, ""] if lines else []
 
 
 def format_preliminary_answer(run: Run, width: int, max_lines: int) -> str:

@@ -27,7 +27,12 @@ from journeysim.answer import (
 )
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
-from journeysim.answer.tables.details import build_changes_tables, build_comparison_table, list_remarks
+from journeysim.answer.tables.details import (
+    build_changes_tables,
+    build_comparison_table,
+    list_findings,
+    list_remarks,
+)
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, join_sentences, translate_name, use_language
@@ -134,18 +139,22 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 def _render_details(run: Run) -> list[str]:
     """Render all remarks on the answer, and the tables of differences and of changes."""
-    remarks = [
-        _("{option}: {effect}").format(option=label, effect=join_sentences(sentences))
-        for label, sentences in list_remarks(run, "page")
-    ]
-    tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], " ".join(remarks))
+    lists = [*list_findings(run, "page"), *list_remarks(run, "page")]
+    said = " ".join(line for _heading, lines in lists for line in lines)
+    tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], said)
     sampling = [add_full_stop(describe_sampling(run)), *(() if run.stop is None else run.stop.lines())]
     names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
     return [
-        *map(_render_paragraph, (*remarks, *sampling)),
+        *(_render_list(heading, lines) for heading, lines in lists),
+        *map(_render_paragraph, sampling),
         *map(_render_data_table, tables),
         _render_paragraph(names),
     ]
+
+
+def _render_list(heading: str, lines: Sequence[str]) -> str:
+    items = "".join(f"<li>{escape(line)}</li>" for line in lines)
+    return f"{_render_title(heading)}<ul>{items}</ul>"
 
 
 def _render_data_table(table: DataTable) -> str:

@@ -23,12 +23,12 @@ from journeysim.answer import (
     choose_satisfaction_metric,
     describe_annualisation,
     describe_funnel,
-    describe_main_effects,
     describe_main_results,
     describe_sampling,
     select_headline_columns,
 )
 from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.recommendation import describe_option, list_option_findings
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.language import (
     Language,
@@ -100,7 +100,7 @@ def _render_run_report(run: Run) -> str:
     assumed = build_assumptions_section(run)
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
-    answers, picture = describe_main_effects(run), render_journey_picture(run)
+    picture = render_journey_picture(run)
     scenario_yaml, first_page = to_yaml(dict(scenario.settings)), build_first_page(run)
     page = load_template("report/html/report.html.j2").render(
         _=_,
@@ -118,7 +118,8 @@ def _render_run_report(run: Run) -> str:
         standing=describe_main_results(run.baseline, has_market=in_market),
         answers=[
             (
-                _split_at_name(answers[option.name], translate_name(option.name)),
+                describe_option(run, option.name),
+                list_option_findings(run, option.name, "page"),
                 " ".join(translate_name(option.description).split()),
             )
             for option in listed
@@ -142,11 +143,6 @@ def _render_run_report(run: Run) -> str:
         has_own_rules=run.has_own_rules,
     )
     return page + "\n"
-
-
-def _split_at_name(sentence: str, name: str) -> tuple[str, str, str]:
-    """Split a sentence around a what-if option's name, so that the name can be set in bold."""
-    return sentence.partition(name) if name in sentence else ("", name, f" {sentence}")
 
 
 def write_report(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:

@@ -13,12 +13,12 @@ from tests.support.market.small_town import BRANCH, simulate
 
 from journeysim.answer import Scorecard
 from journeysim.answer.estimates.break_even import BreakEven
+from journeysim.answer.tables.details import list_findings
 from journeysim.answer.wording.break_evens import describe_break_even
 from journeysim.cli.texts.answer import format_answer
 from journeysim.journey import to_current_path
 from journeysim.language import use_language
 from journeysim.market.parameters.word_of_mouth_schema import Programme
-from journeysim.report.html.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
@@ -115,8 +115,11 @@ def test_terminal_report_and_json_give_the_same_break_even():
     share = f"{100 * needed['break_even']:.2g}%"
     lower = option["break_even"]["with_terminal_value"]["programmes"]["P"]["break_even"]
     assert 0 < lower < needed["break_even"] / 1.5
-    page = build_first_page(run)
-    for text in (format_answer(run, in_full=True), *page.remarks["Reasons"], option["answer"]):
+    for text in (
+        format_answer(run, in_full=True),
+        " ".join(list_findings(run, "page")[0][1]),
+        option["answer"],
+    ):
         assert f"by month 36, about {100 * lower:.2g}% is enough." in " ".join(text.split())
         assert f"pays off if it wins back more than {share} of lost customers" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())

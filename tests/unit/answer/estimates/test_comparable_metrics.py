@@ -62,11 +62,9 @@ def test_customers_without_an_appointment_count_as_unserved(advisers: Run):
 def test_cutting_needed_appointments_is_not_recommended(advisers: Run):
     advice = explain_choice(advisers)
     assert advice.option == "One fewer"
-    assert advice.sentences[:2] == (
-        (
-            "One fewer (advisers cut from 4 to 3) saves 333 a day; the share served within 10 min does not "
-            "clearly change."
-        ),
+    assert advice.sentences[:3] == (
+        "One fewer (advisers cut from 4 to 3): the share served within 10 min does not clearly change.",
+        "It saves 333 a day.",
         (
             "The share of appointment slots booked changes from 75% to 100%, and the next free slot is "
             "still 1 day away."
@@ -91,7 +89,7 @@ def test_branch_without_customers_reports_no_service_level():
 def test_closing_one_day_shows_the_same_saving_everywhere():
     closed = run_options("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # The saving is 2 teller hours. Other staff are paid as before.
-    assert explain_choice(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
+    assert explain_choice(closed).sentences[2] == "It saves 40 a week."
     assert read_table(closed)["saving a year"] == ("", "2,090")  # 40 in each of 52.2 weeks
     with use_language("zh"):
         assert "。每周" in describe_main_effects(closed)["No Saturdays"]

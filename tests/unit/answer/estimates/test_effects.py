@@ -23,7 +23,7 @@ def convert_interval(low, high):
             {"wait_within_target_fraction": convert_interval(0.02, 0.06)},
             (
                 "Other (line capacity set to 99): the share of customers served within 10 min rises from 86% "
-                "to 90%; no cost has been entered for it. The 95% confidence interval of the change in the "
+                "to 90%. No cost has been entered for it. The 95% confidence interval of the change in the "
                 "service level is "
                 "+2 to +6 percentage points."
             ),

@@ -251,7 +251,7 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
     assert marks == [("6.0", "neutral"), ("4.0", "good"), ("5.0", "good")]
     effects = describe_main_effects(run)["Fifth teller"]
     assert "the number of contacts per case falls from 6.0 to 5.0" in effects
-    assert effects.endswith("at a cost of 82 CNY a day.")
+    assert effects.endswith("It costs 82 CNY a day.")
 
 
 @pytest.mark.slow
