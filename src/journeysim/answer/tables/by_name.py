@@ -158,7 +158,10 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
     ),
     "banks": _of_market(_for_all_options(tables.build_bank_tables), _select_rows("bank")),
     "money": _of_market(tables.build_money_tables, _select_rows(overall=MONEY_COLUMNS)),
-    "months": _of_market(_for_all_options(tables.build_monthly_tables), lambda run: run.months),
+    "months": _of_market(
+        _for_all_options(tables.build_monthly_tables),
+        lambda run: over_time.add_dates_to_frame(run, run.months),
+    ),
 }
 """The tables of results, in the order in which ``--table all`` prints them."""
 

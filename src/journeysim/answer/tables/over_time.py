@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import date, timedelta
 
 import polars as pl
 
@@ -12,11 +14,35 @@ from journeysim.answer.estimates.comparison import SERVICE_LEVEL
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.metric_columns import build_column, format_estimate_cells
 from journeysim.language import _, translate_name
+from journeysim.market import add_months
 from journeysim.utils.text_tables import DataTable, wrap_heading
 from journeysim.utils.units import format_duration
 
 _HEADING_WIDTH = 18
 _RETENTION_SCHEMA = pl.Schema({"option": str, "month": int, "mean": float, "low": float, "high": float})
+
+
+def compute_month_dates(run: ComparedRun, month: int) -> tuple[date, date]:
+    """Return the first and last day of a market's month. Months count from 1, and begin on ``start_date``."""
+    market = run.scenario.baseline_option.market
+    assert market is not None
+    return add_months(market.start_date, month - 1), add_months(market.start_date, month) - timedelta(1)
+
+
+def add_dates_to_table(run: ComparedRun, table: DataTable, months: Iterable[int]) -> DataTable:
+    """Return a table that has a row for each of the months with their dates as its second column."""
+    spans = (compute_month_dates(run, month) for month in months)
+    dates = (_("{low} to {high}").format(low=first, high=f"{last:%m-%d}") for first, last in spans)
+    rows = zip((table.head, *table.rows), (_("calendar dates"), *dates), strict=True)
+    head, *body = ((row[0], text, *row[1:]) for row, text in rows)
+    return replace(table, head=head, rows=tuple(body))
+
+
+def add_dates_to_frame(run: ComparedRun, frame: pl.DataFrame) -> pl.DataFrame:
+    """Append the ``first_day`` and ``last_day`` of each row's month, which are null for month 0."""
+    rows = [(month, *compute_month_dates(run, month)) for month in frame["month"].unique() if month > 0]
+    schema = pl.Schema({"month": int, "first_day": date, "last_day": date})
+    return frame.join(pl.DataFrame(rows, schema, orient="row"), "month", "left", maintain_order="left")
 
 
 def select_retention(run: ComparedRun) -> pl.DataFrame:
@@ -27,7 +53,7 @@ def select_retention(run: ComparedRun) -> pl.DataFrame:
         for option, curve in curves.items()
         for month, *shares in zip(*curve, strict=True)
     ]
-    return pl.DataFrame(rows, _RETENTION_SCHEMA, orient="row")
+    return add_dates_to_frame(run, pl.DataFrame(rows, _RETENTION_SCHEMA, orient="row"))
 
 
 def build_retention_tables(run: ComparedRun) -> list[DataTable]:
@@ -35,9 +61,11 @@ def build_retention_tables(run: ComparedRun) -> list[DataTable]:
     curves = estimate_retention(run.metrics).get("", {})
     if run.baseline.name not in curves:
         return []
-    months = [_("month {n}").format(n=int(month)) for month in curves[run.baseline.name].months[1:]]
+    months = [*map(int, curves[run.baseline.name].months[1:])]
+    names = [_("month {n}").format(n=month) for month in months]
     columns = {option: [f"{share:.1%}" for share in curve.mean[1:]] for option, curve in curves.items()}
-    return [_tabulate(_("Retention: the share of the initial customers who remain"), months, columns)]
+    table = _tabulate(_("Retention: the share of the initial customers who remain"), names, columns)
+    return [add_dates_to_table(run, table, months)]
 
 
 def build_hours_tables(run: ComparedRun) -> list[DataTable]:

@@ -45,6 +45,7 @@ from journeysim.answer.remarks import (
     format_horizon,
     has_assumed_rivals,
 )
+from journeysim.answer.tables.bases import explain_bases
 from journeysim.answer.tables.breakdowns import (
     BANKS,
     BRANCHES,
@@ -60,6 +61,7 @@ from journeysim.answer.tables.breakdowns import (
     Breakdown,
     Part,
 )
+from journeysim.answer.tables.over_time import add_dates_to_table
 from journeysim.language import _, get_language, gettext_noop, translate_name
 from journeysim.market.parameters.survey import NEW_CUSTOMERS
 from journeysim.scenario import DEFAULT_RIVALS
@@ -156,7 +158,8 @@ def build_options_table(
         if has_values_to_show(column, rows)
         for texts in [format_estimate_cells(column, [each.get(column.metric) for each in rows.values()])]
     }
-    return assemble_table(_("Results by option"), _("option"), list(rows), cells)
+    notes = explain_bases(run.scenario, (column.metric for column in cells))
+    return assemble_table(_("Results by option"), _("option"), list(rows), cells, notes)
 
 
 def adapt_to_cost_period(comparer: OptionComparer, columns: Sequence[MetricColumn]) -> Sequence[MetricColumn]:
@@ -194,7 +197,8 @@ def build_differences_table(
     }
     caption = _("Difference from {baseline}").format(baseline=run.scenario.baseline)
     names = [option.name for option in others]
-    return assemble_table(caption, _("option"), names, cells, explain_differences(card, others))
+    bases = explain_bases(run.scenario, (column.metric for column in cells))
+    return assemble_table(caption, _("option"), names, cells, [*explain_differences(card, others), *bases])
 
 
 def explain_differences(card: Scorecard, others: Sequence[OptionResult]) -> list[str]:
@@ -224,6 +228,7 @@ def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> 
     for result in run.contrasted:
         names = (result.contrast.name, *result.contrast.of, *result.contrast.less)
         notes.append("{}: ({} - {}) - ({} - {}).".format(*map(translate_name, names)))
+    notes += explain_bases(run.scenario, (column.metric for column in cells))
     contrasts = [result.contrast.name for result in run.contrasted]
     return assemble_table(_("Differences of differences"), _("contrast"), contrasts, cells, notes)
 
@@ -321,7 +326,8 @@ def build_breakdown_tables(
     has_groups = len(options) > 1 and all(part for part, _option in groups)
     both = _("{part}: {option}")
     labels = [both.format(part=part, option=name) if has_groups else part or name for part, name in groups]
-    table = assemble_table(caption, _(breakdown.heading), labels, shown, [*map(_, breakdown.notes)])
+    bases = explain_bases(run.scenario, (column.metric for column in cells), breakdown.scopes[0])
+    table = assemble_table(caption, _(breakdown.heading), labels, shown, [*map(_, breakdown.notes), *bases])
     return [replace(table, groups=groups if has_groups else ())] if cells else []
 
 
@@ -521,7 +527,7 @@ def build_monthly_tables(run: ComparedRun, options: Options = None) -> list[Data
     others = [option for option in run.options if option is not run.baseline]
     curves = estimate_retention(run.metrics).get("", {})
     thinned = _(" (monthly values; 1 month in {n} is shown)").format(n=step) if step > 1 else ""
-    return [
+    tables = [
         build_estimates_table(
             _("By month, {option}").format(option=option.name) + thinned,
             "",
@@ -533,6 +539,7 @@ def build_monthly_tables(run: ComparedRun, options: Options = None) -> list[Data
         )
         for option in options or [run.baseline, *others][:_MAX_MONTHLY_TABLES]
     ]
+    return [add_dates_to_table(run, table, shown) for table in tables]
 
 
 def _get_month_estimates(option: OptionResult, month: int, retention: Curve | None) -> dict[str, Estimate]:

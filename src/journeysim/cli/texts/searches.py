@@ -31,6 +31,7 @@ from journeysim.answer import (
 )
 from journeysim.answer.decision.assessment import find_payoff
 from journeysim.answer.remarks import format_horizon
+from journeysim.answer.tables.bases import explain_bases
 from journeysim.errors import format_report_hint
 from journeysim.journey import to_current_path
 from journeysim.language import (
@@ -340,6 +341,7 @@ def format_selection(result: Selected) -> str:
             result.guarantee,
             confirmation.format(n=result.fresh.scenario.replications),
             *list_map_warnings(result.scenario),
+            *(note.removesuffix(_(".")) for note in explain_bases(result.scenario, [result.metric])),
             *filter(None, [describe_simulated_days(result.fresh)]),
         ],
         _("Next steps"): _describe_saved_folders([result.folder, result.fresh.folder]),

@@ -27,7 +27,8 @@ from journeysim.answer import (
     format_target,
     format_value,
 )
-from journeysim.language import _, translate_name
+from journeysim.answer.tables.bases import explain_bases
+from journeysim.language import _, join_sentences, translate_name
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.report.html.chain_money import build_money_part
 from journeysim.report.html.chain_parts import (
@@ -166,7 +167,14 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         target=format_target(card),
     )
     sentence = compose_sentence(finding, clause)
-    return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
+    return ChainPart(
+        "waits", _("The waits"), sentence, (chart,), series, note=_add_base(card, selection.note)
+    )
+
+
+def _add_base(card: Scorecard, note: str) -> str:
+    """Add whom the service level covers to a chart's note."""
+    return join_sentences([*filter(None, [note]), *explain_bases(card.run.scenario, [SERVICE_LEVEL])])
 
 
 def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_start: int, late: str) -> str:
@@ -252,7 +260,7 @@ def _build_waits_by_option(context: ChainContext) -> ChainPart:
         ),
         _describe_shortfall_change(card, selection.named, SERVICE_LEVEL),
     )
-    return ChainPart("waits", _("The waits"), sentence, bars=chart, note=selection.note)
+    return ChainPart("waits", _("The waits"), sentence, bars=chart, note=_add_base(card, selection.note))
 
 
 def _format_shortfall(card: Scorecard, option: OptionResult, metric: str) -> str:

@@ -1,0 +1,47 @@
+"""The notes that say whom a table's shares cover, wherever a reader could assume otherwise."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from journeysim.answer.estimates.comparable_metrics import waits_cover_all_visits
+from journeysim.answer.estimates.comparison import ABANDONMENT_RATE, CLOSED_IN_TIME, SERVED, SERVICE_LEVEL
+from journeysim.branch import compute_queueing_share
+from journeysim.language import _
+from journeysim.scenario import Scenario, list_journeys
+
+_OF_ALL_VISITS = frozenset(
+    {SERVED, ABANDONMENT_RATE, "balked_fraction", "rejected_fraction", "closed_fraction"}
+)
+_NEARLY_ALL = 0.995
+
+
+def explain_bases(scenario: Scenario, metrics: Iterable[str], scope: str = "all") -> list[str]:
+    """Return a sentence for each base of the shares among some metrics, unless it is obvious."""
+    shown, notes = set(metrics), []
+    if (
+        scope != "touchpoint"
+        and shown & {SERVICE_LEVEL, *_OF_ALL_VISITS}
+        and _has_visits_without_queue(scenario)
+    ):
+        if shown & _OF_ALL_VISITS:
+            notes.append(
+                _("The shares served and unserved are of all visits, including those that need no queue.")
+            )
+        if SERVICE_LEVEL in shown and scope == "all" and waits_cover_all_visits(scenario):
+            notes.append(_("The overall service level counts visits that need no queue as served at once."))
+        elif SERVICE_LEVEL in shown:
+            notes.append(_("This service level covers only those who come to a queue."))
+    if CLOSED_IN_TIME in shown:
+        notes.append(
+            _(
+                "Cases closed in time include those that end early without success, as when a "
+                "customer walks away."
+            )
+        )
+    return notes
+
+
+def _has_visits_without_queue(scenario: Scenario) -> bool:
+    """Return whether some visits reach no queue."""
+    return any(compute_queueing_share(journey) < _NEARLY_ALL for journey in list_journeys(scenario))
