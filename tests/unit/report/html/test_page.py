@@ -19,6 +19,7 @@ from tests.support.small_branch import small_scenario
 
 from journeysim import Run, load_scenario, open_run, run
 from journeysim.answer import describe_basis, recommend_option
+from journeysim.answer.recommendation import list_option_findings
 from journeysim.report import report_html, write_report
 from journeysim.utils.files import to_yaml
 from journeysim.utils.tones import TONES
@@ -162,10 +163,10 @@ def find_answer_section(page: str) -> Element:
 def test_report_repeats_the_answer_for_every_option(reports: Reports) -> None:
     result, page = reports("options")
     section = find_answer_section(page)
-    items = [text_of(item) for item in section.iter("li")]
-    for item, sentence in zip(items, result.answers.values(), strict=False):
-        # Extracting the text puts a space between the name and its colon.
-        assert item.replace(" : ", ": ").startswith(" ".join(sentence.split()))
+    items = [text_of(item) for item in section.findall("ul/li")]
+    for item, name in zip(section.findall("ul/li"), result.answers, strict=False):
+        assert text_of(item).startswith(name)
+        assert tuple(map(text_of, item.findall("ul/li"))) == list_option_findings(result, name, "page")
     assert len(items) == len(result.answers) + 1
     wait = result.baseline.metrics["wait_mean_min"]
     assert items[-1].startswith("Today")
