@@ -143,7 +143,11 @@ def test_entered_customers_are_not_credited_to_experience_and_have_no_chain():
 def test_tables_of_retention_and_hours():
     run = simulate(LIBRARY, SECOND)
     (retention,), (waits, _levels) = (RESULT_TABLES[name].format(run) for name in ("retention", "hours"))
-    assert retention.rows[-1] == ("month 3", *read_table(run)["retention over 3 months"])
+    assert retention.rows[-1] == (
+        "month 3",
+        "2027-03-04 to 04-03",
+        *read_table(run)["retention over 3 months"],
+    )
     last = run.table("retention").filter(option="Plan", month=3)["mean"].item()
     assert last == pytest.approx(run["Plan"]["retained_fraction"])
     assert "retained\n%" in RESULT_TABLES["months"].format(run)[0].head

@@ -35,7 +35,8 @@ _MAX_NOTE_WIDTH = 190
 """A longer note gives way to its summary, because it would need a third line."""
 
 UNSOUND = (
-    "no_customers", "no_effect", "no_effect_on_days", "unnamed_exits", "short_log", "short_log_today",
+    "no_customers", "no_effect", "no_effect_on_days", "days_outside_run",
+    "unnamed_exits", "short_log", "short_log_today",
     "event_not_in_baseline", "low_trust", "delay_not_felt", "outcomes_not_felt", "lateness_not_felt",
     "overloaded", "also_overloaded", "no_spare_time", "contrast_unclear", "contrast_in_customers",
     "contrast_in_service", "all_banks", "mild_events", "few_referred", "fewer_arrivals_in_market",
