@@ -39,10 +39,10 @@ _FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
 _DEFAULTS_BY_UNIT: Mapping[str, Mapping[str, Any]] = {
-    "share": {"answer_decimals": (0, 1), "threshold": 0.01},
-    "points": {"answer_decimals": (0, 1), "threshold": 0.01},
-    "count": {"answer_decimals": (0, 0), "threshold": 1.0},
-    "money": {"answer_decimals": (0, 0), "threshold": 1.0, "relative_threshold": 0.01},
+    "share": {"answer_decimals": 1, "threshold": 0.01},
+    "points": {"answer_decimals": 1, "threshold": 0.01},
+    "count": {"answer_decimals": 0, "threshold": 1.0},
+    "money": {"answer_decimals": 0, "threshold": 1.0, "relative_threshold": 0.01},
 }
 """The settings that differ from the defaults of `MetricEntry`, by the first word of the unit."""
 
@@ -93,7 +93,7 @@ class MetricEntry:
     target_of: Sequence[str] = ()
     usual: float | None = None
     decimals: int = 2
-    answer_decimals: Sequence[int] = (1, 3)
+    answer_decimals: int = 3
     threshold: float = 0.1
     relative_threshold: float = 0.0
     link: str = "journey"

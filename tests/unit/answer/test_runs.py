@@ -240,7 +240,8 @@ def test_result_document_keys(folder):
     assert document["run"] == str(result.folder)
     today, more = document["options"]
     assert list(today) == [
-        "name", "replications", "metrics", "by_touchpoint", "by_segment", "by_staff", "by_half_hour",
+        "name", "replications", "metrics", "by_touchpoint", "by_segment", "by_staff", "by_channel",
+        "by_half_hour",
         "by_day", "by_outcome", "by_funnel_step", "by_work_step", "by_need", "by_need_and_funnel_step",
         "by_need_and_exit", "by_exit", "by_need_step", "by_need_delay", "by_work_date", "versus_baseline",
         "answer",

@@ -116,14 +116,15 @@ def compare_options(
 
     The baseline's own effect has size `EffectSize.SAME`.
     """
-    min_decimals, max_decimals = METRICS[key.metric].answer_decimals
     effects = {option.name: _measure_effect(key, baseline, option) for option in (baseline, *others)}
     changes = [
         abs(effect.gain) * effect.display.factor for effect in effects.values() if effect.is_significant
     ]
-    needed = max((math.ceil(-math.log10(change) - 1e-9) for change in changes), default=min_decimals)
+    entry = METRICS[key.metric]
+    usual = entry.choose_decimals(each.after * entry.factor for each in effects.values())
+    needed = max((math.ceil(-math.log10(change) - 1e-9) for change in changes), default=usual)
     rounded = {
-        name: replace(effect, decimals=min(max(needed, min_decimals), max_decimals))
+        name: replace(effect, decimals=max(min(needed, entry.answer_decimals), usual))
         for name, effect in effects.items()
     }
     return {
