@@ -43,9 +43,9 @@ def test_table_becomes_a_map_that_keeps_its_notes_and_marks_its_guesses(tmp_path
         "Signs: none, #1",
         2880,
     )
-    assert all(line in text for line in ("5 min  # guess\n", "6 min\n", "Mornings only"))
+    assert all(line in text for line in ("5 min  # guessed\n", "6 min\n", "Mornings only"))
     assert {name: outcome.kind for name, outcome in journey.outcomes.items()} == {"completed": "success"}
-    assert len(scenario.options) == 3
+    assert len(scenario.options) == 2
     assert not scenario.warnings
 
 
@@ -280,8 +280,7 @@ touchpoints:
     ("middle", "last", "continued"),
     [
         ("Explain,Teller,2,,", "", ["Explain", "Sign"]),
-        ("Read,Customer,3,,\nFill in,Customer,3,,", "", ["Read", "Fill in", "Sign"]),
-        ("Read,Customer,10,,\nFill in,Customer,10,,", "", []),
+        ("Read,Customer,3,,\nFill in,Customer,3,,", "", []),
         ("Wait in line,Customer,3,,", "", []),
         ("Fill in,Customer,3,,", "5 min", []),
         ("Explain,Teller,2,,", "5 min", ["Explain"]),
@@ -309,3 +308,13 @@ def test_check_and_run_suggest_a_conversation_outside_the_answer(tmp_path):
     assert "same_server: true" in checked.stdout + checked.stderr
     assert "same_server: true" in ran.stderr
     assert "same_server" not in ran.stdout
+
+
+def test_every_box_has_a_row_and_every_ending_a_result(tmp_path):
+    chart = "graph LR\nA([Guest arrives]) --> B[Porter takes the bags, 2 min] --> C{Room?} --> Pay & Refused"
+    said = make(tmp_path, chart)[0]
+    assert (
+        "Guest arrives event (read) - - Porter takes the bags staff work (read) Porter (read) 2 min (read) "
+        "Room? marker (read) - - Pay staff work (guess) staff (guess) 5 min (guess)"
+    ) in said
+    assert "Endings Pay: won Refused: lost" in said

@@ -4,26 +4,36 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from journeysim.journey.sketches.kinds import name_loss
 from journeysim.journey.sketches.plan import Plan, is_unknown
 from journeysim.journey.sketches.waits import format_duration
-from journeysim.language import _, join_with_commas, translate_lazy, translate_plural
+from journeysim.language import _, gettext_noop, join_with_commas, translate_lazy, translate_plural
 from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
-from journeysim.utils.text_tables import format_labelled, truncate
+from journeysim.utils.text_tables import format_labelled, measure_display_width, pad, truncate
 
 _EXCERPT_WIDTH = 60
+_BOX_WIDTH, _ACTOR_WIDTH = 34, 18
+_KINDS = {
+    "event": gettext_noop("event"),
+    "customer": gettext_noop("own action"),
+    "staff": gettext_noop("staff work"),
+    "software": gettext_noop("software"),
+    "wait": gettext_noop("wait"),
+    "ending": gettext_noop("ending"),
+    "marker": gettext_noop("marker"),
+}
 
 
 def format_reading(plan: Plan, file_name: str) -> str:
     """Describe a sketch's steps, delays, branches and actors, and what was guessed or left out."""
-    sketch, steps = plan.sketch, plan.sketch.steps
-    groups = [*dict.fromkeys(group for step in steps for group in plan.staff[step])]
+    sketch, steps, groups = plan.sketch, plan.sketch.steps, plan.groups
     stages = [*dict.fromkeys(filter(None, (step.texts.get("stage") for step in steps)))]
+    behind = [step.name for step in steps if step.is_back_office]
     customers = _join(plan.customers) or _("not named")
     software = _join(_mark(name, is_guess=is_guess) for name, is_guess in plan.software.items())
     unknown = [] if sketch.is_export else [*filter(is_unknown, groups)]
     roles = _join(f"{role}={translate_lazy(heading)}" for role, heading in sketch.columns.items())
     sections = {
-        _("Steps"): [f"{number}. {_describe_step(plan, step)}" for number, step in enumerate(steps, 1)],
         _("Stages"): [_join(stages)] * bool(stages),
         _("Delays"): [
             _label(f"{step.name} → {link.to.name}", _describe_duration(link.delay))
@@ -35,8 +45,18 @@ def format_reading(plan: Plan, file_name: str) -> str:
         _("Routes"): [
             _label(step.name, _join(map(_describe_link, step.links)))
             for step, following in zip(steps, [*steps[1:], None], strict=True)
-            if [link.to for link in step.links] != [following]
+            if [link.to for link in step.links] not in ([following], [None])
         ],
+        _("Endings"): [
+            _label(
+                " → ".join(filter(None, (step.name, link.label))),
+                _("lost") if name_loss(steps, step, link) else _("won"),
+            )
+            for step in steps
+            for link in step.links
+            if link.to is None
+        ],
+        _("Back office"): [_join(behind)] * bool(behind),
         _("Customer"): [_mark(customers, is_guess=plan.is_customer_guessed)],
         _("Staff"): [_join(groups) or _("none")]
         + [_("if {names} is software, add --software NAME").format(names=" / ".join(unknown))]
@@ -46,14 +66,16 @@ def format_reading(plan: Plan, file_name: str) -> str:
         _("Columns"): [roles] * bool(roles),
         _("Guessed"): [
             *map(_describe_note, sketch.guesses),
-            _("opening hours, arrivals, staff numbers and pay"),
+            _("opening hours, arrivals and staff numbers"),
         ],
         _("Not used"): [*map(_describe_note, sketch.unused)] or [_("nothing")],
     }
     head = translate_plural("Read {n} step from {file}.", "Read {n} steps from {file}.", len(steps))
     hint = _("To correct this, edit the map, or start a new folder with --customer, --software or --column.")
     lines = [line for label, texts in sections.items() for line in format_labelled(label, texts, 12)]
-    return "\n".join([head.format(n=len(steps), file=file_name), "", *lines, "", hint, ""])
+    return "\n".join(
+        [head.format(n=len(steps), file=file_name), "", *_tabulate_boxes(plan), "", *lines, "", hint, ""]
+    )
 
 
 def _join(texts: Iterable[str]) -> str:
@@ -72,13 +94,29 @@ def _describe_duration(duration: WrittenDuration) -> str:
     return _mark(format_duration(duration), is_guess=duration.is_guess)
 
 
-def _describe_step(plan: Plan, step: Step) -> str:
-    parts = [
-        _describe_duration(step.duration) if step.duration else "",
-        _mark(_join(plan.staff[step]) or _("no staff"), is_guess=step in plan.guessed_staff),
-        _("without the customer") if step.is_back_office else "",
-    ]
-    return _label(step.name, _join(filter(None, parts)))
+def _tabulate_boxes(plan: Plan) -> list[str]:
+    boxes = dict.fromkeys([*plan.sketch.boxes, *plan.sketch.steps])
+    rows = [(_("Box"), _("Kind"), _("Who"), _("Time"))]
+    rows += [(truncate(box.name, _BOX_WIDTH), *_describe_box(plan, box)) for box in boxes]
+    widths = [max(map(measure_display_width, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(pad, row, widths)).rstrip() for row in rows]
+
+
+def _describe_box(plan: Plan, box: Step) -> tuple[str, str, str]:
+    """Return a box's kind, who does it and how long it takes, each marked as read or guessed."""
+
+    def mark(text: str, *, is_guess: bool = box in plan.guessed_staff) -> str:
+        return _("{} ({})").format(text, _("guess") if is_guess else _("read")) if text else "-"
+
+    kind = mark(_(_KINDS[box.kind])) if box.kind else _("Not used").lower()
+    if box.kind in (None, "event", "ending", "marker") or not box.duration:
+        return kind, "-", "-"
+    who = _join(plan.staff[box] or box.actors or ()) or ("" if box.kind == "software" else _("customer"))
+    return (
+        kind,
+        mark(truncate(who, _ACTOR_WIDTH)),
+        mark(format_duration(box.duration), is_guess=box.duration.is_guess),
+    )
 
 
 def _describe_link(link: Link) -> str:

@@ -9,9 +9,10 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
 from itertools import pairwise
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 from unicodedata import normalize
 
 from pydantic_core import PydanticCustomError
@@ -24,14 +25,18 @@ from journeysim.journey import (
     Span,
     format_span,
     format_weekdays_key,
+    get_nested,
     group_by_working_day,
     group_weekdays,
+    join_path,
     make_value_error,
     normalise_spans,
     parse_journey,
+    parse_leniently,
     parse_spans,
 )
-from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
+from journeysim.journey.schema.guesses import render_guesses
+from journeysim.journey.sketches.map_text import iter_marked_values, render_sketch, render_sketch_options
 from journeysim.journey.sketches.plan import Plan, plan_map
 from journeysim.journey.yaml.other_formats import refuse_bpmn
 from journeysim.language import (
@@ -157,6 +162,8 @@ _BREAK_THRESHOLD_MIN, _MAX_SHIFT_MIN = 360, 720
 _NOON_MIN = 720
 DEFAULT_ANNUAL_MARGIN: dict[Language, int] = {"en": 300, "zh": 900}
 """The annual margin per retail customer, in EUR for English and in CNY for Chinese (an assumption)."""
+_UNASKED = ("*.patience", "needs.*.share", "staff.*.count", "*.cost_per_hour", "*.service_time")
+"""The paths of the starter map's values that are guesses whatever the user answers."""
 _FULL_DAY = gettext_noop("full day")
 
 
@@ -231,11 +238,12 @@ def write_branch(
                 plan = plan_map(sketch, names, programs)
             _write_sketch(folder, name, table, plan, market=market)
             return
-        branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets)
+        guessed = [*_UNASKED]
+        branch = _ask_branch(guessed) if table is None else _build_branch_from_counts(table, sheets, guessed)
         estimate = _estimate_customers(
             render_map(name, branch, None), None if table is None else table.parent
         )
-        customers = _ask_customers(estimate) if market else None
+        customers = _ask_customers(estimate, guessed) if market else None
         make_folder(folder)
         if table is not None:
             shutil.copyfile(table, folder / table.name)
@@ -244,8 +252,11 @@ def write_branch(
             "{map}    the map of your branch\n{what_if}   a what-if: one more counter employee {when} or "
             "all day\n\nRun it:  {command}"
         )
-        texts = render_map(name, branch, customers), render_what_if(branch, section)
-        _write_files(folder, *texts, summary, when=format_extra_shift_time(branch))
+        text = render_map(name, branch, customers)
+        text += render_guesses(_iter_values(text + section, guessed))
+        _write_files(
+            folder, text, render_what_if(branch, section), summary, when=format_extra_shift_time(branch)
+        )
 
 
 def _write_sketch(folder: Path, name: str, file: Path, plan: Plan, *, market: bool) -> None:
@@ -256,19 +267,28 @@ def _write_sketch(folder: Path, name: str, file: Path, plan: Plan, *, market: bo
     except InputError as error:  # its positions are in a text that the user never sees
         raise InputError(replace(each, file=str(file), line=0, column=0) for each in error.problems) from None
     print_stdout(format_reading(plan, file.name))
-    section = _render_optional_market(estimate)
+    section, guessed = _render_optional_market(estimate), list[str]()
     if market:
-        customers = _ask_customers(estimate)
+        customers = _ask_customers(estimate, guessed)
         section, text = (
             _render_market(customers),
             text + "".join(f"{line.strip()}\n" for line in _render_margin(customers) if line),
         )
     summary = _(
-        "{map}    your steps, with every guess marked\n{what_if}   a what-if: more staff or a faster step"
-        "\n\nRun it:  {command}"
+        "{map}    your steps, with every guess marked\n{what_if}   a first what-if\n\nRun it:  {command}"
     )
+    text += render_guesses([*iter_marked_values(text), *_iter_values(text + section, guessed)])
     make_folder(folder)
     _write_files(folder, text, render_sketch_options(plan, section), summary)
+
+
+def _iter_values(text: str, patterns: Sequence[str]) -> Iterator[tuple[str, Any]]:
+    """Yield the paths in a YAML text that match any of some patterns, each with its value."""
+    document = parse_leniently(text, "")[0]
+    for loc in document.marks:
+        path = join_path(*map(str, loc))
+        if any(fnmatchcase(path, pattern) for pattern in patterns):
+            yield path, get_nested(document.data, loc)
 
 
 def _write_files(folder: Path, map_text: str, scenario_text: str, summary: str, **facts: str) -> None:
@@ -429,22 +449,27 @@ def _is_interactive() -> bool:
     return sys.stdin is not None and sys.stdin.isatty()
 
 
-def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
+def _ask(
+    question: str, default: str, parse: Callable[[str], T], guessed: list[str] | None = None, path: str = ""
+) -> T:
     """Prompt until the answer is valid, using the default on an empty answer or at end of input.
 
-    The question is not printed if stdin is a file or a pipe.
+    The question is not printed if stdin is a file or a pipe. Using the default adds ``path`` to ``guessed``.
     """
     prompt = f"{translate_lazy(lazy_format(question))} [{default}]: " if _is_interactive() else ""
     while True:
         try:
-            answer = input(prompt).strip()
-            return parse(answer or default)
+            if answer := input(prompt).strip():
+                return parse(answer)
+            break
         except (EOFError, OSError, RuntimeError):  # stdin is exhausted or closed
             break
         except PydanticCustomError as error:
             problem, hint = ((error.context or {}).get(key, "") for key in ("problem", "hint"))
             invalid = Problem("", 0, 0, "", problem, answer, hint or lazy_format("for example {}", default))
             print_stdout(f"  {invalid.in_language(get_language())}")
+    if guessed is not None:
+        guessed.append(path)
     return parse(default)
 
 
@@ -534,7 +559,7 @@ def _estimate_customers(map_text: str, data_folder: Path | None) -> int:
     return min(estimate_customers(scenario_from_journey(journey)), _MAX_ANSWER)
 
 
-def _ask_customers(default: int) -> CustomerBase:
+def _ask_customers(default: int, guessed: list[str]) -> CustomerBase:
     """Ask the user for the number of customers, the bank's annual profit on each, and the churn rate.
 
     These three inputs affect the NPV most.
@@ -545,11 +570,15 @@ def _ask_customers(default: int) -> CustomerBase:
             gettext_noop("Total number of the branch's customers, including those who never visit"),
             str(default),
             _parse_count,
+            guessed,
+            "market.customers",
         ),
         _ask(
             gettext_noop("Annual margin per customer, EUR"),
             f"{prefix}{DEFAULT_ANNUAL_MARGIN[get_language()]}",
             _parse_margin,
+            guessed,
+            "*margin_per_year",
         ),
         _ask(
             gettext_noop("Share of customers who leave the bank each year"),
@@ -559,22 +588,32 @@ def _ask_customers(default: int) -> CustomerBase:
     )
 
 
-def _ask_counter_staff(per_hour: float) -> int:
+def _ask_counter_staff(per_hour: float, guessed: list[str]) -> int:
     """Ask the user for the number of counter staff, suggesting enough for the peak workload.
 
     The default is the peak offered load.
     """
     offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
     return _ask(
-        gettext_noop("Number of employees at the counter"), str(max(1, math.ceil(offered_load))), _parse_count
+        gettext_noop("Number of employees at the counter"),
+        str(max(1, math.ceil(offered_load))),
+        _parse_count,
+        guessed,
+        "staff.*.people",
     )
 
 
-def _ask_branch() -> StarterBranch:
+def _ask_branch(guessed: list[str]) -> StarterBranch:
     """Prompt for a branch's opening hours, daily customers and counter staff."""
-    spans = _ask(gettext_noop("Opening hours, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
+    spans = _ask(
+        gettext_noop("Opening hours, Monday to Friday"), "09:00-17:00", _parse_opening_hours, guessed, "hours"
+    )
     customers = _ask(
-        gettext_noop("Customers on a typical day"), "120", lambda text: _parse_count(text, "day")
+        gettext_noop("Customers on a typical day"),
+        "120",
+        lambda text: _parse_count(text, "day"),
+        guessed,
+        "arrivals.per_hour",
     )
     # The minutes during which the branch is open, excluding any midday closure.
     minutes = [minute for start, end in spans for minute in range(start, end)]
@@ -589,7 +628,7 @@ def _ask_branch() -> StarterBranch:
     lines = "\n".join(f"    {format_time(minute)}: {rate:g}" for minute, rate in rates.items())
     arrivals = _(RATES_TEMPLATE).format(customers=customers, rates=lines)
     peak_rate = max(rates.values())
-    return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), peak_rate)
+    return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate, guessed), peak_rate)
 
 
 @contextmanager
@@ -639,7 +678,7 @@ def _read_source(
         return sheets, Sketch()
 
 
-def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
+def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet], guessed: list[str]) -> StarterBranch:
     """Set up a new branch from a table of customer counts, asking the user only about staffing.
 
     The opening hours and arrivals are derived from the table.
@@ -672,4 +711,4 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Start
     hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in commonest_first}
     peak_rate = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
     arrivals = _(COUNTS_TEMPLATE).format(file=to_yaml({"file": table.name}).strip())
-    return StarterBranch(hours, arrivals, _ask_counter_staff(peak_rate), peak_rate)
+    return StarterBranch(hours, arrivals, _ask_counter_staff(peak_rate, guessed), peak_rate)

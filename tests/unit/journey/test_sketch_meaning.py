@@ -5,10 +5,11 @@ import xlsxwriter
 
 import journeysim
 from journeysim.journey import parse_journey
-from journeysim.journey.sketches.map_text import render_sketch
+from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
 from journeysim.journey.sketches.plan import plan_map
 from journeysim.language import use_language
 from journeysim.tables.sketches.documents import read_sketch, read_text_sketch
+from journeysim.tables.sketches.subjects import find_subject
 from journeysim.tables.sketches.values import parse_duration
 
 
@@ -214,3 +215,104 @@ def test_every_way_back_to_a_menu_gets_an_exit(branches, length):
 def test_the_fence_around_a_pasted_csv_is_no_step(tmp_path):
     (tmp_path / "t.csv").write_text("```csv\nStep,Who\nAsk,Clerk\nPay,Clerk\n```\n", "utf-8")
     assert [step.name for step in read_sketch(tmp_path / "t.csv", {}).steps] == ["Ask", "Pay"]
+
+
+@pytest.mark.parametrize(
+    ("text", "subject"),
+    [
+        ("2. The loan officer then signs", "loan officer"), ("Valuer inspects the house", "Valuer"),
+        ("Staff check the ID", "Staff"), ("Customer service agent listens", "Customer service agent"),
+        ("Help desk resets it", "Help desk"), ("Kiosk prints a ticket", "Kiosk"), ("Transfer records", ""),
+        ("Check customer records", ""), ("Customer details", ""), ("Guest is seated", ""),
+        ("客户经理上门", "客户经理"), ("客户找柜员", "客户"), ("联系大堂经理", ""), ("办理会员卡", ""),
+    ],
+)  # fmt: skip
+def test_the_subject_of_a_sentence(text, subject):
+    assert find_subject(text) == subject
+
+
+@pytest.mark.parametrize(
+    ("text", "staff"),
+    [
+        (
+            "subgraph Frontstage\nA[Nurse takes blood] --> Label --> B[Patient rests]\nend",
+            ["Nurse", "Frontstage", ""],
+        ),
+        ("Step|Frontstage\nAsk|Clerk explains\nThink|n/a\n无|保安开门", ["Clerk", "", "保安"]),
+        ("Step|Lane\nClerk stamps it|Bank\nMeet a banker|Customer", ["Clerk", "banker"]),
+        (
+            "Step|Channel\nBook|App or phone\nLook|Mobile phone\nPay|Online / in person",
+            ["staff", "", "staff"],
+        ),
+        (
+            "a@{shape: sm-circ} --> Ask --> b(( )) --> c[n/a] --> Pay --> d@{shape: stop}\nAsk --> e[(DB)]",
+            ["staff"] * 2,
+        ),
+    ],
+)
+def test_only_staff_work_takes_an_employee(text, staff):
+    assert [
+        "".join(each.served_by or ()) for each in parse_journey(render(text)).touchpoints.values()
+    ] == staff
+
+
+@pytest.mark.parametrize(
+    ("chart", "lost"),
+    [
+        ("Ask --> A[Pay the withdrawal] & B[Turn them away] --> C[Guest leaves]", ["Turn them away"]),
+        ("Ask --> Sign & Reject\nReject --> Write --> End", ["Reject"]),
+        ("Ask --> Sign & Failed\nFailed --> Mend --> A[Card issued]", []),
+        ("Ask --> A[Cancel the card]", []),
+        ("申请 --> 不予受理", ["不予受理"]),
+    ],
+)
+def test_lost_endings(chart, lost):
+    assert [
+        name for name, each in parse_journey(render(chart)).outcomes.items() if each.kind == "loss"
+    ] == lost
+
+
+@pytest.mark.parametrize("mark", ["<sup>3</sup>", "[^a]", "³", "*", " [3]"])
+def test_footnote_marks_are_dropped(mark):
+    (step,) = read(f"Step|Who|Minutes\nAsk{mark}|Nurse{mark}|7{mark}").steps
+    assert (step.name, step.actors, step.duration[:2]) == ("Ask", ("Nurse",), (7, False))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'swimlane LR\nsubgraph Notary\nA(-Ask-) -->|"a|b"| B["`*Pay*`"]\nend',
+        "> |Step|Who|\n> |-|-|\n> |Ask|Me|\n> |Pay|Me|",
+        "A ` here\n\n|Step|Who|\n|-|-|\n|Ask|Me|\n<!-- |Old|Me| -->\n|`Pay`|Me|",
+        "# Journey\n## Parts\n```\ngraph\nX-->Y\n```\n## 客户旅程\n### 一\n```\ngraph\nAsk-->Pay\n```",
+        "```\ngraph\nX-->Y\n```\n```\n---\ntitle: Our journey\n---\ngraph\nAsk-->Pay\n```",
+    ],
+)
+def test_the_journey_is_found_on_its_page(text):
+    assert [step.name for step in read_text_sketch(text, {}).steps] == ["Ask", "Pay"]
+
+
+@pytest.mark.parametrize(("wait", "low", "high"), [("", 0, 2), ("3 days", 0, 2), ("12 min", 4, 15)])
+def test_customers_queue_only_where_the_sketch_says_so(wait, low, high):
+    journey = parse_journey(render(f"Step|Who|Minutes|Wait before\nPlan|Nurse|25|\nPay|Clerk|8|{wait}"))
+    run = journeysim.run(journey, days=10, replications=2, jobs=1)
+    means = run[next(iter(run))]
+    assert low <= means["wait_mean_min"] < high
+    assert means["served_fraction"] > 0.98
+    assert means["visits_per_day"] > 30
+    assert not any(group.cost_per_hour for group in journey.staff.values())
+
+
+@pytest.mark.parametrize(
+    ("chart", "change"),
+    [
+        ("Ask -->|1 day| Sign -->|6-10 days| Pay", "touchpoints.Sign.next.Pay.after: 4 days"),
+        ("Ask -->|2 days| Pay\nAsk -->|6 days| Pay", "touchpoints.Ask.next.Pay (2).after: 3 days"),
+        ("Ask --> Queue --> A[Clerk pays]", "staff.Clerk.count: +1"),
+        ("Ask --> A[Wait for the result] --> Pay", "compare_only: true"),
+    ],
+)
+def test_the_what_if_improves_only_what_the_sketch_shows(chart, change):
+    options = render_sketch_options(plan_map(read(chart), ()), "")
+    assert change in options
+    assert options.count("set:") == 1

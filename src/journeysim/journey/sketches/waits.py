@@ -11,12 +11,18 @@ from journeysim.journey import RESEARCH_KEYS
 from journeysim.language import _, lazy_format, translate_plural
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.model import Link, Note, Sketch, Step, WrittenDuration, add_durations
+from journeysim.tables.sketches.subjects import find_subject
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
+_TIME_BY_KIND = {
+    "event": WrittenDuration(0),
+    "ending": WrittenDuration(0),
+    "software": WrittenDuration(0.5, is_guess=True),
+}
 _MAX_QUEUE_MIN = 60
 """The length from which a wait is a delay between contacts, unless the sketch calls it a queue."""
-_USUAL_WAIT_DAYS = 7
+_USUAL_QUEUE_MIN, _USUAL_WAIT_DAYS = 5, 7
 _WORKING_WEEK_DAYS = 5
 _SIMULATED = lazy_format("the simulation produces the wait in a queue")
 
@@ -41,7 +47,9 @@ def _is_wait_for(step: Step, following: Step, staff: Staff) -> bool:
     """Return whether the customer does nothing in a step but wait, for less than a day."""
     if step.is_back_office or (step.duration and step.duration.minutes >= MINUTES_PER_DAY):
         return False
-    if words.WAITING.search(step.name):  # the row can name the staff for whom the customer waits
+    if step.kind == "wait" or words.WAITING.search(
+        step.name
+    ):  # the row can name the staff for whom the customer waits
         return staff[step] in ((), staff[following])
     return not staff[step] and words.is_queueing(step.name)
 
@@ -51,21 +59,23 @@ def _note_queue(sketch: Sketch, step: Step, wait: WrittenDuration | None) -> Wri
     limits = {"queue": MINUTES_PER_DAY, "": _MAX_QUEUE_MIN, "delay": 0}
     if wait is None or not 0 < wait.minutes < limits[wait.kind]:
         return wait
-    step.has_queue, step.remarks[_("Observed wait")] = True, format_duration(wait)
+    step.queue_min, step.remarks[_("Observed wait")] = wait.minutes, format_duration(wait)
     sketch.unused.append(Note(step.name, format_duration(wait), _SIMULATED))
     return None
 
 
 def _hand_over_wait(sketch: Sketch, row: Step, following: Step) -> None:
     """Make a row of waiting the queue of the next step. A wait for a result stays a step."""
-    if is_queue := words.is_queueing(row.name):
+    if is_queue := words.is_queueing(row.name.removeprefix(find_subject(row.name)).strip()):
         row.queue_wait = row.queue_wait and row.queue_wait._replace(kind="queue")
         _note_queue(sketch, following, row.duration and row.duration._replace(kind="queue"))
-        row.duration, following.has_queue = _NO_TIME, True
+        row.duration, row.kind = _NO_TIME, "wait"
+        following.queue_min = following.queue_min or _USUAL_QUEUE_MIN
     row.queue_wait = _note_queue(sketch, following, row.queue_wait)
     row.wait_before = _note_queue(sketch, following, row.wait_before)
     if is_queue and len(row.links) == 1:
         _merge_into(sketch, row, following)
+        row.duration = WrittenDuration(following.queue_min, _("Observed wait") not in following.remarks)
 
 
 def _merge_into(sketch: Sketch, row: Step, following: Step) -> None:
@@ -121,9 +131,9 @@ def _take_out_days(sketch: Sketch, step: Step, staff: Staff) -> None:
     if (long := step.duration) and long.minutes >= MINUTES_PER_DAY:
         # Nobody is served for days, so the time passes before the step, or after it if it is the first.
         side = "wait_after" if is_first else "wait_before"
-        setattr(step, side, add_durations(getattr(step, side), long._replace(is_guess=True)))
+        setattr(step, side, add_durations(getattr(step, side), long))
         step.duration = GUESSED_TIME if staff[step] else _NO_TIME
-    step.duration = step.duration or GUESSED_TIME
+    step.duration = step.duration or _TIME_BY_KIND.get(step.kind or "", GUESSED_TIME)
 
 
 def _move_waits_to_links(sketch: Sketch, step: Step) -> None:
@@ -141,11 +151,11 @@ def _move_waits_to_links(sketch: Sketch, step: Step) -> None:
 
 
 def _settle_days(delay: WrittenDuration) -> WrittenDuration:
-    """Mark a delay whose days are rounded as a guess, and count a range of a few days in working days."""
+    """Count a range of a few days in working days. A range, or a rough number of days, is no guess."""
     days = list_days(delay)
     if days[1:] and days[-1] <= _WORKING_WEEK_DAYS:  # otherwise twice as many cases fall due on Mondays
-        return delay._replace(is_guess=True, in_working_days=True)
-    return delay._replace(is_guess=True) if days and delay.minutes % MINUTES_PER_DAY else delay
+        delay = delay._replace(in_working_days=True)
+    return delay._replace(is_guess=False) if days or delay.spread_min else delay
 
 
 def list_days(delay: WrittenDuration) -> range:

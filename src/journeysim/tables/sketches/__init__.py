@@ -2,5 +2,6 @@
 
 Each reader fills a `Sketch` (``model``), in which every line, row and column of the file is either used or
 named as not used. ``documents`` finds the sketch in a file, and ``step_tables`` (with ``headings`` and
-``next_steps``), ``journeys`` and ``flowcharts`` read it, sharing ``markup``, ``values`` and ``words``.
+``next_steps``), ``journeys`` and ``flowcharts`` read it, sharing ``markup``, ``values``, ``subjects``
+and ``words``.
 """

@@ -18,9 +18,10 @@ from journeysim.tables.limits import check_file_size
 from journeysim.tables.plain_text import normalise_text
 from journeysim.tables.sketches.flowcharts import read_flowchart
 from journeysim.tables.sketches.journeys import read_journey
-from journeysim.tables.sketches.markup import CrossedOutCell, strip_comments, strip_markup, to_cell
+from journeysim.tables.sketches.markup import FOOTNOTE, CrossedOutCell, strip_comments, strip_markup, to_cell
 from journeysim.tables.sketches.model import Note, Sketch, name_lines
 from journeysim.tables.sketches.step_tables import MAX_STEPS, Grid, MergedCell, read_step_table
+from journeysim.tables.sketches.words import JOURNEY_TITLES
 from journeysim.tables.spreadsheets import Cell, detect_file_kind, format_cell, read_sheets, require_encoding
 
 MAX_DIAGRAM_STEPS = 500
@@ -30,7 +31,9 @@ _FLOWCHART_RANK = 2.5
 """A table with three or more known columns is preferred to a flowchart in the same file."""
 _STYLE = re.compile(r"(style|classDef|class|linkStyle|click|direction) |%%")
 _DIAGRAM_START = re.compile(
-    r"(?:(journey)|(?:flowchart(?:-elk)?|graph)(?: (?:T[BD]|BT|LR|RL))?) ?(?:;(.*)|(%%.*))?", re.IGNORECASE
+    r"(?:(journey)|(?:flowchart(?:-elk)?|graph|swimlane(?:-beta)?)"
+    r"(?: (?:T[BD]|BT|LR|RL))?) ?(?:;(.*)|(%%.*))?",
+    re.IGNORECASE,
 )
 _FENCE = re.compile(r"(```+|~~~+|:::) ?(\w*|\{\w+\})|</?(div|pre)\b[^>]*>")
 _RULE = re.compile(r"(?=.*\|)(?=.*-)[-|: ]+")
@@ -97,9 +100,10 @@ def _make_length_error(limit: int) -> DataFileError:
 
 def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[str] = ()) -> Sketch:
     """Return the sketch in a Mermaid or Markdown text. It has no steps if the text holds none."""
-    if not re.search(r"(?i)journey|flowchart|graph|-:? ?\||\| ?:?-", text):
+    if not re.search(r"(?i)journey|flowchart|graph|swimlane|-:? ?\||\| ?:?-", text):
         return Sketch()
-    typed = [" ".join(line.split()) for line in re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))]
+    raw = re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))
+    typed = [" ".join(line.split()).lstrip("> ") for line in raw]  # also inside a block quote
     # A blank line ends a table, unlike a line inside a comment, so it is kept apart as a space.
     remaining = strip_comments("\n".join(line or " " for line in typed)).split("\n")
     lines = [line.strip() for line in remaining]
@@ -108,10 +112,19 @@ def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[s
     blocks = [block for block in blocks if block.sketch.steps]
     if not blocks:
         return Sketch()
-    best = max(blocks, key=lambda block: (bool(columns and block.sketch.columns), block.rank))
+    best = max(
+        blocks,
+        key=lambda block: (
+            bool(columns and block.sketch.columns),
+            block.rank == inf,
+            _rate_title(block, lines),
+            block.rank,
+        ),
+    )
     sketch, used = best.sketch, set(best.used)
     for number in range(best.lines.start) if not sketch.title else ():
-        if not sketch.title and (title := re.fullmatch(r"(?:title:|#) (.+)", lines[number])):
+        is_own = not any(number < block.lines.start < best.lines.start for block in blocks)
+        if not sketch.title and (title := re.fullmatch(rf"(?:{'title:|' * is_own}#) (.+)", lines[number])):
             sketch.title = strip_markup(title[1]).strip("\"'")
             used.add(number)
     for other in blocks:
@@ -132,6 +145,23 @@ def read_text_sketch(text: str, columns: Mapping[str, str], actors: Collection[s
     return sketch
 
 
+def _rate_title(block: _Block, lines: Sequence[str]) -> list[bool]:
+    """Rate how surely a block's own title and caption, or else the headings above it, call it a journey."""
+    own = [block.sketch.title, *(lines[n] for n in block.lines if lines[n].startswith("accTitle"))]
+    headings, fences = dict[int, str](), 0
+    for line in reversed(lines[: block.lines.start]) if block.rank >= _FLOWCHART_RANK else ():
+        fences += bool(_FENCE.fullmatch(line) or _DIAGRAM_START.fullmatch(line))
+        if (marks := re.match("#+ ", line)) and marks.end() < min(headings, default=inf):
+            headings[marks.end()] = line
+        elif not headings and fences < 2 and re.search(r"^title:|^\*\*|[:：]$", line):
+            own.append(line)
+    # The page's own title is no more about its first diagram than about the others.
+    above = [
+        line for line in headings.values() if line != lines[0] or sum(each[:2] == "# " for each in lines) > 1
+    ]
+    return [any(map(kind.search, texts)) for kind in JOURNEY_TITLES for texts in (own + above[:1], above)]
+
+
 def _find_diagrams(lines: Sequence[str], actors: Collection[str]) -> Iterator[_Block]:
     """Yield the Mermaid diagrams in a text, each of which ends at a fence or at the next diagram."""
     lines = _DESCRIPTION.sub(lambda found: "\n" * found[0].count("\n"), "\n".join(lines)).split("\n")
@@ -139,13 +169,17 @@ def _find_diagrams(lines: Sequence[str], actors: Collection[str]) -> Iterator[_B
     for first, end in zip(ends, [*ends[1:], len(lines)], strict=False):
         if start := _DIAGRAM_START.fullmatch(lines[first]):
             body = {first: start[2] or start[3] or ""} | {
-                n: lines[n] for n in range(first + 1, end) if lines[n]
+                n: FOOTNOTE.sub("", lines[n]) for n in range(first + 1, end) if lines[n]
             }
             if len(body) > 2 * _MAX_ROWS:
                 raise _make_length_error(MAX_DIAGRAM_STEPS)
             if "touchpoints:" in body.values():
                 continue  # a map whose first key has lost its colon
-            sketch, used = read_journey(body) if start[1] else read_flowchart(body, actors)
+            sketch, used = (
+                read_journey(body)
+                if start[1]
+                else read_flowchart(body, actors, has_lanes=start[0].lower().startswith("swim"))
+            )
             used |= set() if body[first] else {first}
             yield _Block(sketch, range(first, max(body) + 1), used, inf if start[1] else _FLOWCHART_RANK)
 

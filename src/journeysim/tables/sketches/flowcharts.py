@@ -23,6 +23,7 @@ from journeysim.tables.sketches.model import (
     list_reachable,
     name_lines,
 )
+from journeysim.tables.sketches.subjects import COMMAND, find_subject
 from journeysim.tables.sketches.values import parse_link, split_duration
 
 _NODE = re.compile(
@@ -31,7 +32,8 @@ _NODE = re.compile(
         rf"{re.escape(left)}((?:\"[^\"]*\"|[^\"])*?){right}"
         for left, right in (
             ("(((", r"\)\)\)"), ("((", r"\)\)"), ("([", r"\]\)"), ("[[", r"\]\]"), ("[(", r"\)\]"),
-            ("[/", r"[/\\]\]"), ("[\\", r"[/\\]\]"), ("{{", "}}"), ("[", r"\]"), ("(", r"\)(?!\))"),
+            ("[/", r"[/\\]\]"), ("[\\", r"[/\\]\]"), ("{{", "}}"), ("(-", r"-\)"),
+            ("[", r"\]"), ("(", r"\)(?!\))"),
             ("{", "}"), (">", r"\]"), ("@{", "}"),
         )
     )
@@ -39,9 +41,11 @@ _NODE = re.compile(
 )  # fmt: skip
 _ARROW = re.compile(
     r"(?:\w+@)?(?:[<xo]?(?:--+[->]|==+[=>]|-?\.+->?|(?:--+|==+)[xo])|->|→|~~~+"
-    r"|<?(?:--|==|-\.)(?P<inline>.+?)(?:--+[->xo]|==+[=>xo]|\.+->?))\s*(?:\|(?P<label>[^|]*)\|)?"
+    r"|<?(?:--|==|-\.)(?P<inline>.+?)(?:--+[->xo]|==+[=>xo]|\.+->?))\s*(?:\|(?P<label>\s*\"[^\"]*\"\s*|[^|]*)\|)?"
 )
-_STATEMENT = re.compile(r'(?:"[^"]*"|\[[^\]]*\]|\([^)]*\)|\{[^}]*\}|\|[^|]*\||[#&]\w+;|%(?!%)|[^;%])+|%%.*')
+_STATEMENT = re.compile(
+    r'(?:"[^"]*"|\[[^\]]*\]|\([^)]*\)|\{[^}]*\}|\|(?:"[^"]*"|[^|]*)\||[#&]\w+;|%(?!%)|[^;%])+|%%.*'
+)
 _SUBGRAPH = re.compile(r"subgraph (?:([^\s\[]+) ?\[(.*)\]|(.*))")
 _OTHER_KEYWORD = re.compile(
     r"(style|classDef|class|linkStyle|click|direction) (?![-=&])|\w+@\{ ?(animat|curve)"
@@ -53,6 +57,15 @@ _ACTOR_PLACES = (
     r"[(（][\s,，]*([^()（）,，]+?)[\s,，]*[)）]",
     r"[\n:：]\s*([^a-z\s][^\n,，:：]*)$",  # a small letter would continue the sentence
 )
+_SHAPES = {
+    "decision": r"\{(?!\{)|diam|decision|question",
+    "dot": r"start|stop|junction|fork|join|(sm|small|fr?|framed|filled|cross|crossed)-circ|summary"
+    r'|[(\[]+[ "]*[)\]]',
+    "note": r"comment|brace|text|\[\(|cyl|db|database",
+    "terminal": r"\([(\[]|stadium|pill|terminal|circ|dbl-circ|double-circle",
+}
+"""How each shape that is no plain box begins, as brackets or as a name. A dot is drawn without text."""
+_LANE_SUFFIX = re.compile(r"^\W+|(?i: (actions?|(swim)?lane|side)|行为|泳道)$")
 _MAX_STATEMENT_LINES = 8
 _MAX_FOLDED_LINKS = 20
 _MAX_NODES = 1000
@@ -60,9 +73,11 @@ _MAX_NODES = 1000
 _INSTANT = WrittenDuration(0)
 
 
-def read_flowchart(lines: Mapping[int, str], named: Collection[str]) -> tuple[Sketch, set[int]]:
+def read_flowchart(
+    lines: Mapping[int, str], named: Collection[str], *, has_lanes: bool
+) -> tuple[Sketch, set[int]]:
     """Return the steps in the numbered lines that follow ``flowchart``, and the numbers of the lines used."""
-    chart, used = _Chart(), set[int]()
+    chart, used = _Chart(has_lanes=has_lanes), set[int]()
     for numbers, text in _join_lines(lines):
         statements = [part.strip() for part in _STATEMENT.findall(text) if part.strip()]
         left = [statement for statement in statements if not chart.read(statement)]
@@ -113,6 +128,7 @@ def _parse_settings(text: str) -> dict[str, str]:
 
 def _to_plain(label: str) -> str:
     """Return a label without quotes and markup. Its line breaks become newlines."""
+    label = re.sub(r"(?<![\w*])([*_]{1,3})(\S.*?)\1(?![\w*])", r"\2", label) if "`" in label else label
     label = re.sub(r"(?i)<br ?/?>|\\n", "\n", label.strip().strip('"`'))
     return decode_entities(re.sub(r"\*\*|fa[bsr]?:fa-[\w-]+", "", TAG.sub("", label))).strip()
 
@@ -154,11 +170,11 @@ def _is_actor(text: str, named: Collection[str]) -> bool:
 class _Chart:
     """The nodes and arrows of a flowchart, which `build` turns into steps."""
 
-    def __init__(self) -> None:
-        self.sketch = Sketch()
+    def __init__(self, *, has_lanes: bool) -> None:
+        self.sketch, self._has_lanes = Sketch(), has_lanes
         self.arrows: list[tuple[str, str, str]] = []  # the ids at both ends, and the label
         self._labels: dict[str, str] = {}  # by id
-        self._decisions: set[str] = set()
+        self._shapes: dict[str, str] = {}  # by id
         self._subgraphs: dict[str, tuple[str, list[str]]] = {}  # the title and the nodes, by id
         self._open: list[str] = []
 
@@ -194,8 +210,8 @@ class _Chart:
             if shape.startswith("@"):
                 settings = _parse_settings(label)
                 shape, label = settings.get("shape", ""), settings.get("label", "" if settings else label)
-            if re.match(r"\{(?!\{)|diam|decision|question", shape):
-                self._decisions.add(name)
+            kinds = (kind for kind, start in _SHAPES.items() if re.match(start, shape))
+            self._shapes[name] = next(kinds, self._shapes.get(name, ""))
             earlier = self._labels.get(name, name)
             self._labels[name] = _to_plain(label) or earlier
             if earlier not in (name, self._labels[name]):
@@ -216,7 +232,9 @@ class _Chart:
             for name, text in self._labels.items()
             if name not in self._subgraphs
         }
-        decisions = {steps[name] for name in self._decisions & steps.keys() if not steps[name].actors}
+        for name, step in steps.items():
+            step.shape = self._settle_shape(name, step)
+        notes = [steps.pop(name) for name in [*steps] if steps[name].shape == "note" and self._detach(name)]
         members = self._apply_subgraphs(steps, named)
         self._link({name: [step] for name, step in steps.items()} | members)
         nodes = [*steps.values()]
@@ -226,13 +244,36 @@ class _Chart:
         nodes = [first, *(node for node in nodes if node is not first)]
         for node in nodes:
             self.sketch.complete_shares(node)
-        _fold_ends_and_decisions(nodes, decisions)
-        nodes = _skip_start(nodes, decisions)
+        self.sketch.boxes = [*_sort_by_flow(nodes), *(replace(note, kind="marker") for note in notes)]
+        _fold_ends_and_markers(nodes)
+        nodes = _skip_start(nodes)
         for name, (title, _nodes) in self._subgraphs.items():
             if not any(step in nodes and step.actors != () for step in members[name]):
                 self.sketch.unused.append(Note("subgraph", title))
         self.sketch.steps = _sort_by_flow(nodes)
         return self.sketch
+
+    def _settle_shape(self, name: str, step: Step) -> str:
+        """Return a node's shape, unless its text shows it to be work or to be empty."""
+        shape, subject = self._shapes[name], find_subject(step.name)
+        if words.PLACEHOLDER.fullmatch(step.name):
+            return "dot"
+        is_inner = all(any(arrow[end] == name for arrow in self.arrows) for end in (0, 1))
+        is_work = COMMAND.match(step.name) or (subject and not words.CUSTOMER.search(subject))
+        is_step = shape == "terminal" and (is_work or (is_inner and not words.RESULT.search(step.name)))
+        return "" if is_step or ((step.actors or step.duration) and shape != "note") else shape
+
+    def _detach(self, note: str) -> bool:
+        """Name a comment or database as not used, and remove its arrows unless the journey needs them."""
+        own = [arrow for arrow in self.arrows if note in arrow[:2]]
+        sources, targets = ({arrow[end] for arrow in own} - {note} for end in (0, 1))
+        others = [arrow for arrow in self.arrows if arrow not in own]
+        is_aside = targets <= sources or sources <= {source for source, _target, _label in others}
+        self.sketch.unused.append(
+            Note(note, " ".join(" ".join([self._labels[note], *(each[2] for each in own)]).split()))
+        )
+        self.arrows = others if is_aside else self.arrows
+        return is_aside
 
     def _link(self, members: Mapping[str, list[Step]]) -> None:
         """Turn the arrows into links, given the steps for which each node and subgraph stands."""
@@ -252,8 +293,10 @@ class _Chart:
 
     def _apply_subgraphs(self, steps: Mapping[str, Step], named: Collection[str]) -> dict[str, list[Step]]:
         """Make each subgraph an actor's lane or a stage, and return its steps by its id."""
-        titles = [title for title, _nodes in self._subgraphs.values()]
-        are_lanes = any(words.CUSTOMER.fullmatch(title) or title.casefold() in named for title in titles)
+        titles = [_LANE_SUFFIX.sub("", title) for title, _nodes in self._subgraphs.values()]
+        are_lanes = self._has_lanes or any(
+            words.CUSTOMER.fullmatch(title) or title.casefold() in named for title in titles
+        )
         members, claimed = dict[str, list[Step]](), dict[str, str]()
         lanes: dict[Step, str] = {}
         for name, (title, nodes) in self._subgraphs.items():
@@ -272,11 +315,13 @@ class _Chart:
                     or words.is_actor(title)
                     or (step in lanes and words.PERSON.search(title))
                 ):
-                    lanes[step] = title  # the innermost comes last
+                    lanes[step] = _LANE_SUFFIX.sub("", title) or title  # the innermost comes last
                 else:
                     step.texts["stage"] = " / ".join(filter(None, (step.texts.get("stage"), title)))
         for step, lane in lanes.items():
-            step.actors = (*dict.fromkeys((*(step.actors or ()), lane)),)
+            step.actors = step.actors or (
+                None if step.shape == "terminal" else (find_subject(step.name) or lane,)
+            )
         return members
 
     def _is_inside(self, inner: str, outer: str) -> bool:
@@ -297,7 +342,7 @@ class _Chart:
         self.sketch.guesses.append(
             Note(", ".join(node.name for node in entries), "", lazy_format("customers begin at any of these"))
         )
-        return Step(_("Start"), (), _INSTANT, links=[*map(Link, entries)])
+        return Step(_("Start"), (), _INSTANT, kind="marker", links=[*map(Link, entries)])
 
 
 def _list_loose_ends(group: list[Step], arrows: list[tuple[list[Step], list[Step]]]) -> list[Step]:
@@ -329,24 +374,30 @@ def _sort_by_flow(nodes: list[Step]) -> list[Step]:
     return [*placed]
 
 
-def _fold_ends_and_decisions(nodes: list[Step], decisions: Collection[Step]) -> None:
-    """Make the ends and decisions after the first node instant, and remove those that links can replace."""
+def _is_marker(node: Step) -> bool:
+    return node.shape in ("dot", "note") or (node.shape == "decision" and len(node.links) > 1)
+
+
+def _fold_ends_and_markers(nodes: list[Step]) -> None:
+    """Make the ends and markers after the first node instant, and remove those that links can replace."""
     for node in nodes[1:]:
-        is_end = not node.links and words.END.fullmatch(node.name)
-        is_decision = node in decisions and len(node.links) > 1
-        if (is_end or is_decision) and not node.duration:
-            node.duration, node.actors = _INSTANT, ()
+        # Those who are served and those who are turned away can leave through the same box.
+        is_shared = sum(link.to is node for source in nodes for link in source.links) > 1
+        is_exit = node.shape == "terminal" or words.LEAVING.search(node.name)
+        is_neutral = not (words.LOSS.search(node.name) or words.SUCCESS.search(node.name))
+        is_end = not node.links and (words.END.fullmatch(node.name) or (is_shared and is_exit and is_neutral))
+        if (is_end or _is_marker(node)) and not node.duration:
+            node.duration, node.actors, node.kind = _INSTANT, (), "ending" if is_end else "marker"
             if _fold(node, nodes):
                 nodes.remove(node)
 
 
-def _skip_start(nodes: list[Step], decisions: Collection[Step]) -> list[Step]:
-    """Make an opening start or decision instant, and return the nodes without it if it merely leads on."""
+def _skip_start(nodes: list[Step]) -> list[Step]:
+    """Make an opening start or marker instant, and return the nodes without it if it merely leads on."""
     first = nodes[0]
-    if words.START.fullmatch(first.name) or (
-        first in decisions and len(first.links) > 1 and not first.duration
-    ):
-        first.duration, first.actors = _INSTANT, ()
+    if words.START.fullmatch(first.name) or _is_marker(first):
+        first.duration, first.actors, first.kind = _INSTANT, (), "marker"
+        first.name = _("Start") if first.shape == "dot" else first.name
         only, *others = first.links or [Link(None)]
         if only.to and not (others or only.delay or only.label or first in list_reachable([only.to])):
             return [only.to, *(node for node in nodes[1:] if node is not only.to)]
@@ -369,7 +420,7 @@ def _fold(node: Step, nodes: list[Step]) -> bool:
                 onward.to,
                 (link.share or 0) * (onward.share or 0),
                 add_durations(link.delay, onward.delay),
-                " ".join(filter(None, (link.label, node.name, onward.label))),
+                " ".join(filter(None, (link.label, node.name * (node.shape == "decision"), onward.label))),
                 link.is_guess or onward.is_guess,
             )
             for onward in node.links

@@ -178,5 +178,5 @@ class _RoleSettler:
             self.roles[to] = self.roles.pop(role)
 
     def _is_mostly(self, index: int, test: Callable[[str], object]) -> bool:
-        cells = [*filter(None, self.columns[index][1:])]
+        cells = [cell for cell in self.columns[index][1:] if not words.PLACEHOLDER.fullmatch(cell)]
         return 2 * sum(bool(test(cell)) for cell in cells) > len(cells)

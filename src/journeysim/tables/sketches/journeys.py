@@ -84,7 +84,7 @@ def _split_statements(line: str) -> list[re.Match[str]]:
 
 
 def _match_statement(text: str) -> re.Match[str] | None:
-    if text.startswith("#"):
+    if text.startswith("#") or words.PLACEHOLDER.fullmatch(re.split("[:：]", text)[0].strip()):
         return None
     keyword, task = _KEYWORD.fullmatch(text), _SCORED_TASK.fullmatch(text)
     # "Title search: 3: Me" is meant as a task, although Mermaid takes it for the title.

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 
 from markdown_it import MarkdownIt
-from markdown_it.token import Token
 
 TAG = re.compile(
     r"</?(a|b|big|br|center|code|del|div|em|font|h\d|hr|i|img|ins|kbd|li|mark|nobr|ol|p|s|small|span|strike"
@@ -14,7 +13,9 @@ TAG = re.compile(
 )
 """An HTML tag that formats text. Anything else in angle brackets, such as ``<amount>``, is text."""
 _CELL_PARSER = MarkdownIt()
-_COMMENT_PARSER = MarkdownIt("zero", {"html": True}).enable(["html_inline", "backticks", "escape"])
+_CODE_OR_COMMENT = re.compile(r"(?<!`)(`+)(?!`).*?\1|\\.|(?P<comment><!--(?s:.*?)-->)")
+FOOTNOTE = re.compile(r"(?i)<sup\b[^>]*>(?!st|nd|rd|th).*?</sup>|\[\^\w+\]|(?<!\bm)[⁰¹²³⁴-⁹⁽⁾]+|[†‡]")
+_LAST_FOOTNOTE = re.compile(r"(?<=\w)( ?\[注?\d\]|[①-⑨※])$")
 
 
 class WrappedCell(str):  # noqa: SLOT000 -- a subclass of str cannot have slots with values
@@ -30,7 +31,8 @@ class CrossedOutCell(str):
 
 
 def to_cell(text: str) -> str:
-    """Return a text on one line, as a `WrappedCell` if it had several."""
+    """Return a text on one line and without footnote marks, as a `WrappedCell` if it had several."""
+    text = _LAST_FOOTNOTE.sub("", re.sub(r"^([^*]+)\*+$", r"\1", FOOTNOTE.sub("", text).strip()))
     lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
     if len(lines) < 2:
         return "".join(lines)
@@ -44,25 +46,17 @@ def list_lines(cell: str) -> list[str]:
     return cell.lines if isinstance(cell, WrappedCell) else [cell]
 
 
-def _parse(parser: MarkdownIt, text: str) -> list[Token]:
-    return [child for block in parser.parseInline(text) for child in block.children or ()]
-
-
 def strip_comments(text: str) -> str:
     """Return a text without its HTML comments, even those in fenced blocks, but with all its line breaks."""
-    for part in _parse(_COMMENT_PARSER, re.sub(r"(?m)^```+", "", text)) if "<!--" in text else ():
-        if part.type == "html_inline" and part.content.startswith("<!--"):
-            written = "\n`*".join(map(re.escape, part.content.split("\n")))
-            text = re.sub(written, "\n" * part.content.count("\n"), text, count=1)
-    return text
+    return _CODE_OR_COMMENT.sub(lambda part: "\n" * part[0].count("\n") if part["comment"] else part[0], text)
 
 
 def strip_markup(cell: str) -> str:
     """Return what a Markdown cell says, leaving out anything that is crossed out."""
     # Markdown ignores these marks beside a space or Chinese punctuation, but their writers mean them.
-    cell = re.sub(r"~~(.+?)~~", r"<s>\1</s>", re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", cell))
+    cell = re.sub(r"~~(.+?)~~", r"<s>\1</s>", re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", FOOTNOTE.sub("", cell)))
     kept, crossed_out, is_crossed_out = "", "", False
-    for part in _parse(_CELL_PARSER, re.sub(r"(?<=\d)\*(?=\d)", r"\\*", cell)):
+    for part in _CELL_PARSER.parseInline(re.sub(r"(?<=\d)\*(?=\d)", r"\\*", cell))[0].children or ():
         tag = TAG.fullmatch(part.content.lower()) if part.type == "html_inline" else None
         if tag and tag[1] in ("s", "del", "strike"):
             is_crossed_out = not tag[0].startswith("</")

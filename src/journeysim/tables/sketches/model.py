@@ -11,6 +11,9 @@ from journeysim.language import lazy_format
 _SHARE_TOLERANCE = 0.02
 """How far shares can miss 100% through rounding, as three times 33% does."""
 
+Kind = Literal["event", "customer", "staff", "software", "wait", "ending", "marker"]
+"""What a box of a sketch is. ``customer`` is the customer's own action, and ``staff`` is staff work."""
+
 
 class WrittenDuration(NamedTuple):
     """A duration in a sketch."""
@@ -52,7 +55,10 @@ class Step:
     wait_after: WrittenDuration | None = None
     queue_wait: WrittenDuration | None = None  # a wait that can be a queue or a delay
     is_back_office: bool = False
-    has_queue: bool = False  # whether the sketch shows customers waiting for the staff
+    queue_min: float = 0.0  # how long the sketch shows customers waiting for the staff
+    kind: Kind | None = None  # None until the reader or the plan has decided
+    shape: str = ""  # in a flowchart: decision, terminal, dot or note
+    staff_action: str = ""  # what a blueprint says that staff do meanwhile
     texts: dict[str, str] = field(default_factory=dict)  # by role, such as ``stage`` or ``feeling``
     links: list[Link] = field(default_factory=list, repr=False)  # without any, the journey ends here
     remarks: dict[str, str] = field(default_factory=dict)  # what a map has no key for, by heading
@@ -67,6 +73,7 @@ class Sketch:
 
     title: str = ""
     steps: list[Step] = field(default_factory=list)
+    boxes: list[Step] = field(default_factory=list)  # the steps, and what has become a link or a queue
     columns: dict[str, str] = field(default_factory=dict)  # a table's headings by role
     unused: list[Note] = field(default_factory=list)
     guesses: list[Note] = field(default_factory=list)

@@ -23,6 +23,7 @@ from journeysim.tables.sketches.model import (
     name_lines,
 )
 from journeysim.tables.sketches.next_steps import parse_next
+from journeysim.tables.sketches.subjects import find_subject
 from journeysim.tables.sketches.values import find_unit_min, parse_duration
 from journeysim.utils.units import MINUTES_PER_DAY
 
@@ -239,7 +240,11 @@ class _TableReader:
             cells.get("stage", self._stage),
         )
         name = cells.get("step") or self._name_part(cells, own, above.get("step", ""))
-        if name := name or (cells.get("action", self._stage) if is_new_stage else ""):
+        is_placeholder = not name and bool(_list_own([row[self._roles["step"]]]))
+        if is_placeholder and cells.keys() <= {"number", "stage"}:
+            return False
+        fallback = cells.get("staff_action", "") if is_placeholder else ""
+        if name := name or (cells.get("action", self._stage) if is_new_stage else fallback):
             steps.append(step := Step(name, texts={"stage": self._stage}))
             if "step" not in cells and above and not self._stage:
                 step.texts["stage"] = steps[-2].texts["stage"] = above["step"]
@@ -254,7 +259,7 @@ class _TableReader:
         return {
             role: above.get(role, "") if row[at] in _DITTO else row[at]
             for role, at in self._roles.items()
-            if row[at].strip("-–—/_.… ") and row[at] not in _BLANKS
+            if not words.PLACEHOLDER.fullmatch(row[at]) and row[at] not in _BLANKS
             if role in _SHARED_ROLES or not isinstance(row[at], MergedCell)
         }
 
@@ -305,7 +310,13 @@ class _TableReader:
                 r"(?i)(?<!\bn)/|[,;+，、；](?![^(（]*[)）])| & | and | or ",
                 words.join_actor_lines(list_lines(text)),
             )
-            step.actors = words.list_actors(actors)
+            step.actors = words.list_actors(
+                each if words.is_actor(each) else find_subject(each) or each for each in actors
+            )
+            if re.search("(?i)lane|泳道", heading) and (subject := find_subject(step.name)):
+                step.actors = (subject,)
+        elif role == "staff_action":
+            step.staff_action = step.staff_action or text
         elif role in ("back_office", "front_office"):
             return self._read_lane(step, role, cells)
         return role != "staff_action" and (is_new or role != "next")
@@ -321,6 +332,7 @@ class _TableReader:
             # A blueprint describes the work behind a step, which is a step itself only without the customer.
             step.actors = (text,) if len(text.split()) <= 3 and words.JOB.search(text) else None
             step.is_back_office = bool(step.actors) or "action" in self._roles or "step" not in cells
+            step.staff_action = text * step.is_back_office
             return bool(step.actors) or text == step.name
         else:
             return False

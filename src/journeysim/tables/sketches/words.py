@@ -15,6 +15,12 @@ def _compile(words: str, chinese: str, ending: str = "") -> re.Pattern[str]:
 _LAST_WORD = r"(?: ?[(（].*| ?\d+| [a-z])?$"
 """The end of an actor's name. Its last word says what it is: a system administrator is no system."""
 
+PLACEHOLDER = re.compile(
+    r"[(（\[]?(n[/.]?a|none|nil|nothing|not applicable|no action|[无無](动作|操作|行为)?"
+    r"|暂无|没有|不适用|不涉及|[-–—－/／_.… ]*)[)）\].。]?((?<=.) ?[(（]\D*[)）])?",
+    re.IGNORECASE,
+)
+"""What people write in a cell or box that they mean to be empty."""
 NOBODY = _compile("(customer )?self([- ]service)?|nobody|no one|none|n/?a|nan|null", "(客户)?自助|无")
 ONESELF = _compile("(the )?customer|me|i|myself", "客户|顾客|本人|自己|我")
 CUSTOMER = _compile(
@@ -34,14 +40,22 @@ SOFTWARE = _compile(
     "系[统統]|[网網]站|官网|平台|程序|软件|网银|(手机|网上)银行|公众号|微信|短信|引擎|数据库|服务器|机器人|自动|システム|アプリ|시스템",
     _LAST_WORD,
 )
+TITLES = (
+    "staff|employee|clerk|teller|cashier|agent|advis[eo]r|officer|manager|analyst|assistant|nurse|doctor"
+    "|receptionist|technician|specialist|underwriter|operator|attendant|handler|supervisor|banker|greeter"
+    "|consultant|representative|rep|associate|guard|host|hostess|waiter|waitress|chef|mechanic|midwife|concierge"
+    "|pharmacist|physician|dentist|barista|admin"
+)
+CHINESE_TITLES = "员工|(?<![会成])[员員]|[师師岗]|经理|主管|医生|护士|客服|顾问|保安|行长"
 JOB = _compile(
-    "staff|team|crew|employee|clerk|teller|cashier|agent|advis[eo]r|officer|manager|analyst|assistant|nurse|doctor"
-    "|receptionist|reception|desk|technician|specialist|underwriter|operator|attendant|handler|supervisor"
-    "|department|back[- ]?office|bank|branch|support|sales|atendente"
-    "|berater(in)?|mitarbeiter(in)?|sachbearbeiter(in)?|conseiller",
-    "[员員师師岗部]|员工|经理|主管|医生|护士|客服|柜台|[前后]台|团队|中心|银行|网点",
+    f"{TITLES}|team|crew|reception|desk|department|(back|front)[- ]?office|front[- ]?stage|bank"
+    "|branch|support|sales|compliance"
+    "|atendente|berater(in)?|mitarbeiter(in)?|sachbearbeiter(in)?|conseiller",
+    f"{CHINESE_TITLES}|部门?|柜台|[前后]台|团队|中心|银行|网点",
     _LAST_WORD,
 )
+LAYER = _compile("(front|back|on)[- ]?(office|stage)|staff|employee|bank", "[前后]台(员工)?|员工|银行")
+"""A name that stands for any staff, and so gives way to a job that the text names."""
 PERSON = re.compile(r"[a-z]{2}(er|or|ista?|ant|ian|eon|ee|man)s?$|^(Ma?c|D[ei]|L[ae])$|[人者长官工生]$")
 """The form of a word for a person, such as Engineer, or of the start of a surname, such as Mc."""
 PRODUCT = re.compile(r"[a-z][A-Z]|\w\w\.(com|net|org|io|ai|app|gov|cn|de|uk)$")
@@ -50,7 +64,7 @@ ONLINE = _compile(
     "online|web|website|app|portal|internet|upload|e-?mail|sms|self[- ]service|automatic(ally)?"
     r"|(home|web)page|(?<=\w )(page|screen)|(?<!on )(?<!on-)site$|browser|dashboard|mobile|smartphone|digital"
     "|push|notification|message|^text$|newsletter|chatbot|whatsapp|wechat|social media|search engine|google"
-    "|download|click|log ?in|logs in|webseite|startseite",
+    "|download|click|tap|log ?in|logs in|webseite|startseite",
     "线上|在线|网上|网站|官网|网银|手机银行|小程序|微信|短信|上传|自助|自动"
     "|[首网主]页|页面|页$|界面|手机端|公众号|邮件|推送|消息|下载|点击|登录",
 )
@@ -60,6 +74,40 @@ ON_SCREEN = _compile(
     "^(输入|填写|选择|提交|确认|查看|浏览|搜索|支付|注册|设置)",
 )
 """What customers go on to do by themselves once they are online."""
+IN_PERSON = _compile(
+    r"in[- ]person|face[- ]to[- ]face|hotline|call cent(er|re)"
+    r"|^(call|phone|ring)s?(?= (the bank|us|to|support)|\n)"
+    r"|(by|via|or|over the|\n(.*[,/;])?) ?(tele)?phone(?! (app|number))",
+    "电话(?!号)|致电|热线|面谈|面签|当面|临柜",
+)
+"""What needs an employee, in a step's name followed by a line with its channel."""
+ATTENDED = _compile("branch|counter|desk|(?<!back )office|in[- ]store", "网点|柜[台面]|窗口|门店|线下")
+ALONE = _compile(
+    "fills? (in|out)|read|browse|research(es)?|compare|discover|consider|(hear|think|learn)s? about"
+    r"|go(es)? to|walk|drive|travel|park|sit|bring"
+    r"|(take|get|pull|draw)s? (a )?(queue )?(ticket|number|token|seat)",
+    "填[写单表]|阅读|浏览|前往|取号|排队取号|准备(材料|资料)|考虑",
+)
+"""What customers do without staff."""
+ARRIVING = _compile(
+    r"arriv(e|al|ed)|(walk|come)s?[- ]in(to)?|need|want|start(?=:|$)"
+    r"|(enter|visit)s?(?=$| (the |a )?(bank|branch|store|shop|clinic|hospital"
+    r"|restaurant|office|lobby)$)",
+    r"(到[达店访来院]|抵达|来到|进[店门]|进入(?=网点|银行|大厅|门店))\w{0,3}$",
+)
+LEAVING = _compile(
+    r"(leave|exit)(?!s? (a|feedback|review|interview|request)\b)|depart|go(es)? home", "离[开店场院]"
+)
+RESULT = re.compile(
+    r"(\w\w[^\We]ed|\b(complete|done|sent|paid|ready|success(ful)?|end)|成功|完[成毕]|结束|办结)\W*$",
+    re.IGNORECASE,
+)
+"""The end of a state's name, such as "Account opened"."""
+JOURNEY_TITLES = (
+    _compile("journey|blueprint", "旅程|蓝图"),
+    _compile("(customer|user|patient|client) (flow|process|experience)", "(客户|用户|办理|业务|服务)流程"),
+)
+"""The words that mark one of a page's diagrams as the journey, the surest first."""
 CHANNEL = _compile(
     "online|web|website|app|portal|e-?mail|sms|phone|hotline|branch|store|office|post|chat|social media",
     "线上|线下|网站|官网|网银|手机银行|小程序|微信|短信|电话|网点|门店|后台",
@@ -67,7 +115,7 @@ CHANNEL = _compile(
 BACK_OFFICE = _compile("back[- ]?(office|stage)|behind the scenes", "[后後][台臺]|幕后")
 WAITING = _compile("^a?wait(ing)?|^delay", "^等")
 QUEUEING = re.compile(
-    r"\b(queu(e|e?ing)(?!.*(ticket|number))|in line"
+    r"\b((joins? (the |a )?)?queu(es?|e?ing)(?!.*(ticket|number))|((stand|get)s? )?in line"
     r"|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
     r"|\bon hold\b|^hold(s|ing)?( for .*| the line)?$|warteschl|^warten$"
     r"|排队(?!取号)|候诊|叫号|^等[候待](区|接[通听]|办理|人工)?$",
@@ -77,11 +125,23 @@ QUEUEING = re.compile(
 START = _compile("start|begin", "[开開]始|起点")
 END = _compile("ende?|stop|finish(ed)?|done|exit|leave", "[结結]束|终点|完成|办结|离开")
 LOSS = _compile(
-    r"(declin|reject|refus|cancel|abandon|withdr|expir)\w*|denied|deny|fail(ed|ure)?|gives? up|drops? out"
-    r"|abgelehnt|ablehnung|abbruch|lost$|not (approved|eligible)|ineligible"
-    r"|(approv|eligib|qualif|accept|valid|pass|ok)\w*\? no$",
-    "拒|失败|放弃|取消|[不未]通过|驳回|否决|流失|终止|(通过|合格|符合|批准).*否$",
+    r"(declin|reject|refus|cancel|abandon|expir)\w*|denied|den(y|ie|ial)|fail(ed|ure)?"
+    r"|gives? up|drops? (out|off)"
+    r"|(?<!cash )(?<!money )(?<!funds )withdrawn|withdraws?(?=$| (the )?(application|claim|request))"
+    r"|(turn|sen[dt])\w* (\w+ ){0,2}(away|home|down)|walks? (away|out)$"
+    r"|(come|call|return|tr[yi])\w* (back |again )?(later|tomorrow)"
+    r"|another (day|bank|branch)|elsewhere|leaves? (without|angry|unserved|empty)|cannot|can't|unable|sorry"
+    r"|unsuccessful|unavailable|no (sale|deal|service)|out of stock"
+    r"|(ask|told|tell)\w* .*to (leave|return|come back)"
+    r"|abgelehnt|ablehnung|abbruch|lost$"
+    r"|not (approved|eligible|qualified|accepted|served|opened|possible|available)"
+    r"|ineligible|(approv|eligib|qualif|accept|valid|pass|ok|verif|availab|sufficient|enough|complete|success"
+    r"|in stock|ha(s|ve) (an? )?(id|appointment))(?![^?]*(needed|required))[^?]*\? no$",
+    "拒|失败|放弃|取消|[不未]通过|驳回|否决|流失|终止|不予|无法|不能办|不符合|不合格|劝[离退返]"
+    "|退[回件]|[改择][日天]|(?<!欢迎)(?<!欢迎下次)再来"
+    "|(通过|合格|符合|批准|齐全|有效|成功).*否$",
 )
+SUCCESS = _compile("(approved|opened|issued|granted|delivered|resolved|success(ful)?)$", "成功$")
 
 
 def is_actor(text: str) -> bool:
