@@ -128,10 +128,12 @@ class MapLanguage(str):  # noqa: SLOT000 -- slots cannot have defaults
     Attributes
     ----------
     waiting_style : ``ticket`` for numbered tickets, ``phone`` for calls, or "" for an ordinary queue.
+    has_guesses : whether results rest on guesses, which ``illustration`` puts into words.
     wording : the display labels, and the map's own words for its place, customers and staff.
     """
 
     waiting_style = ""
+    has_guesses = False
     wording = Wording()
 
     def with_wording(self, wording: Wording) -> MapLanguage:

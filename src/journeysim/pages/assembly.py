@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from journeysim.language import get_translations
+from journeysim.language.illustration import describe_guesses
 from journeysim.utils.tones import TONE_CSS
 
 _SHARED_FOLDER = Path(__file__).parent / "assets"
@@ -21,7 +22,7 @@ def assemble_page(
     styles: Sequence[str],
     scripts: Sequence[str],
     document: Mapping[str, Any],
-    languages: Iterable[str],
+    languages: Sequence[str],
 ) -> str:
     """Return one HTML file that contains a page's style sheet, scripts, data and translations.
 
@@ -53,7 +54,13 @@ def assemble_page(
         "browser": browser,
         "code": code,
     }
-    return re.sub(r"\{(\w+)\}", lambda match: parts[match[1]], _read_files(folders, template))
+    notes = (
+        f'<p class="illustration" lang="{each}">{line}</p>'
+        for each in languages
+        if (line := describe_guesses(each))
+    )
+    page = _read_files(folders, template).replace("<body>", "<body>" + "".join(notes))
+    return re.sub(r"\{(\w+)\}", lambda match: parts[match[1]], page)
 
 
 def _read_files(folders: Sequence[Path], *names: str) -> str:

@@ -7,6 +7,7 @@ from functools import cache
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from journeysim.language import translate_name
+from journeysim.language.illustration import describe_guesses
 from journeysim.utils.tones import TONE_CSS
 
 
@@ -21,5 +22,5 @@ def load_template(name: str) -> Template:
         lstrip_blocks=True,
     )
     environment.filters["label"] = translate_name
-    environment.globals["tone_css"] = TONE_CSS
+    environment.globals.update(tone_css=TONE_CSS, describe_guesses=describe_guesses)
     return environment.get_template(name)

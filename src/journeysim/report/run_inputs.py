@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import wraps
+from typing import ParamSpec, TypeVar
 
 import polars as pl
 
 from journeysim.answer import Run, VariantComparison
-from journeysim.language import Language
+from journeysim.language import Language, get_language, use_language
+from journeysim.language.illustration import describe_guesses
 from journeysim.metric_table import METRICS, suggest_metric
+
+P = ParamSpec("P")
+T = TypeVar("T")
 
 
 def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
@@ -42,6 +48,22 @@ def choose_language(source: Run | pl.DataFrame, language: Language | None) -> La
     The returned language includes the run's display labels.
     """
     return source.scenario.spoken(language) if isinstance(source, Run) else language
+
+
+def admit_guesses(plot: Callable[P, T]) -> Callable[P, T]:
+    """Let a figure that does not call `choose_language` say whether its run rests on guesses."""
+
+    @wraps(plot)
+    def plot_with_line(*args: P.args, **kwargs: P.kwargs) -> T:
+        runs = (
+            each for each in (*args, *kwargs.values()) if isinstance(each, Run) and not describe_guesses()
+        )
+        with use_language(
+            next(filter(describe_guesses, (run.scenario.spoken(get_language()) for run in runs)), None)
+        ):
+            return plot(*args, **kwargs)
+
+    return plot_with_line
 
 
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:

@@ -32,6 +32,7 @@ from matplotlib.ticker import Formatter
 from journeysim.answer import Run
 from journeysim.errors import InputError
 from journeysim.language import lazy_format, translate_name
+from journeysim.language.illustration import describe_guesses
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.fonts import list_font_families
 from journeysim.report.run_inputs import select_table
@@ -164,11 +165,11 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
         target = parse_target_axes(ax)
         with quiet_style(), small_text, use_target_axes(target):
             yield target.figure
-            lines = wrap_label(title, 60)
+            lines = f"{wrap_label(title, 60)}\n{describe_guesses()}".rstrip()
             target.apply_title_and_fonts(lines, list_font_families(lines + _collect_text(*target.axes)))
         return
     with use_own_style(), small_text:
-        lines = wrap_label(title, int(WIDTH_IN * 10), lines=3)
+        lines = f"{wrap_label(title, int(WIDTH_IN * 10), lines=3)}\n{describe_guesses()}".rstrip()
         figure = OwnFigure(figsize=(WIDTH_IN, height_in + 0.2 * lines.count("\n")), layout="constrained")
         figure.suptitle(lines, x=0.01, ha="left", fontweight="bold", fontsize=11)
         yield figure

@@ -27,6 +27,7 @@ from journeysim.language import (
     translate_lazy,
     translate_name,
 )
+from journeysim.language.illustration import mark_illustration
 from journeysim.roster import find_file_groups, suggest_headcounts
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import write_shifts
@@ -59,7 +60,7 @@ def format_staffing(
     """
     head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
     parts = [
-        format_labelled(_("Recommendation"), [format_staffing_answer(staffing, scenario)]),
+        format_labelled(_("Recommendation"), [mark_illustration(format_staffing_answer(staffing, scenario))]),
         DataTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
         *(_format_week_tables(staffing) if staffing.plan.works else _format_shift_lists(staffing)),
     ]

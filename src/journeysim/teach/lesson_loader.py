@@ -118,7 +118,9 @@ def choose_page_language(scenario: Scenario, language: Language | None) -> Langu
     calls are left out, because the page uses everyday words.
     """
     spoken = cast(MapLanguage, scenario.spoken(language))
-    return cast(Language, MapLanguage(spoken).with_wording(spoken.wording))
+    everyday = spoken.with_wording(spoken.wording)
+    everyday.waiting_style = ""
+    return cast(Language, everyday)
 
 
 def _compute_playback_span(show: ShowFile, option: Option) -> Span:

@@ -15,6 +15,7 @@ from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import format_need, quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _, capitalise, gettext_noop
+from journeysim.language.illustration import mark_illustration
 
 MAX_WORDS, MAX_FIGURES = 45, 6
 _NAME, _FIGURE = re.compile(r'".*?"|“.*?”'), re.compile(r"\d+(?:[-.,:]\d+)*")
@@ -32,7 +33,7 @@ class Clause(NamedTuple):
 def is_short(sentences: Sequence[str], figures: int = MAX_FIGURES) -> bool:
     """Return whether some sentences keep within the limits on words and figures."""
     text = _NAME.sub("name", " ".join(sentences))
-    return len(text.split()) <= MAX_WORDS and len(_FIGURE.findall(text)) <= figures
+    return len(mark_illustration(text).split()) <= MAX_WORDS and len(_FIGURE.findall(text)) <= figures
 
 
 def finish_sentence(text: str) -> str:

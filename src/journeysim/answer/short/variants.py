@@ -20,6 +20,7 @@ from journeysim.answer.short.notes import MAX_NOTES
 from journeysim.answer.wording.figures import quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _
+from journeysim.language.illustration import mark_illustration
 from journeysim.scenario.questions import read_questions
 from journeysim.statistics import paired_difference
 
@@ -48,7 +49,7 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
         first,
-        verdict=verdict,
+        verdict=verdict if first.verdict[0] in verdict else (mark_illustration(verdict[0]), *verdict[1:]),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
         notes=(*notes,)[:MAX_NOTES],
         footer=(scope, *first.footer),

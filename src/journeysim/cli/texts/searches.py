@@ -43,6 +43,7 @@ from journeysim.language import (
     translate_name,
     translate_plural,
 )
+from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Scenario
 from journeysim.search import (
@@ -96,7 +97,7 @@ def format_page(
     above = [translate_name(scenario), *wrap_text(question, "")]
     parts = [
         above,
-        format_labelled(_("Answer"), [answer]),
+        format_labelled(_("Answer"), [mark_illustration(answer)]),
         [*table.format_lines(), *more] if table.rows else [],
     ]
     parts += [second_table or [], below]

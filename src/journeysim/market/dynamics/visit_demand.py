@@ -24,7 +24,7 @@ from journeysim.utils.identity_key import IdentityKey
 from journeysim.utils.units import FloatArray
 
 _MIN_MISSED_SHARE = 1e-6
-DESCRIPTIVE_MAP_KEYS = "journey description currency language words labels"
+DESCRIPTIVE_MAP_KEYS = "journey description currency language words labels guesses"
 """The top-level keys of a map that change only how results are shown."""
 
 

@@ -16,6 +16,7 @@ from matplotlib.figure import Figure
 from matplotlib.path import Path
 from matplotlib.text import Text
 
+from journeysim.language.illustration import describe_guesses
 from journeysim.report.drawing.shapes import (
     Box,
     Drawing,
@@ -72,6 +73,19 @@ def paint_drawing(picture: Drawing) -> Figure:
                 artist.set_zorder(2 + number / order)
                 axes.add_artist(artist)
                 artist.set_clip_on(False)
+        if line := describe_guesses():
+            axes.set_position((0.0, 0.0, 1.0, 1 - 0.12 / picture.height))  # the margin alone is too narrow
+            family = [*list_font_families(line), "sans-serif"]
+            figure.text(
+                0.5,
+                1 - 0.04 / picture.height,
+                line,
+                ha="center",
+                va="top",
+                size=11,
+                family=family,
+                backgroundcolor="#FFF3CD",
+            )
     return figure
 
 

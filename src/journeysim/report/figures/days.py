@@ -16,7 +16,7 @@ from journeysim.answer import Run
 from journeysim.branch import IS_VISIT_STEP
 from journeysim.language import Language, _, translate_lazy, use_language
 from journeysim.report.caller_axes import AxesLike
-from journeysim.report.run_inputs import choose_language
+from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (
     TEXT_COLOUR,
     add_legend_below,
@@ -48,6 +48,7 @@ _QUANTILES = (0.05, 0.25, 0.5, 0.75, 0.95)
 """Quantiles of the queue length across days, drawn as two bands and a median line."""
 
 
+@admit_guesses
 def wait_by_time(
     steps: Run | pl.DataFrame,
     touchpoint: str | None = None,
@@ -154,6 +155,7 @@ def waits_by_hour(
     return figure
 
 
+@admit_guesses
 def queue_lengths_by_time(
     steps: Run | pl.DataFrame,
     queue: str | None = None,
@@ -324,6 +326,7 @@ _DAY_SPACING_MIN = 2 * _DAY_MIN
 """Spacing of consecutive days on a common timeline, in minutes; wide enough that days never overlap."""
 
 
+@admit_guesses
 def utilisation_by_hour(
     steps: Run | pl.DataFrame,
     rosters: pl.DataFrame | None = None,

@@ -14,7 +14,7 @@ from journeysim.answer import Run, format_part_name
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.market import format_flow_name
 from journeysim.report.caller_axes import AxesLike
-from journeysim.report.run_inputs import choose_language
+from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (
     TEXT_COLOUR,
     WIDTH_IN,
@@ -213,6 +213,7 @@ def churn_by_reason(
     return figure
 
 
+@admit_guesses
 def bank_flows(
     summary: Run | pl.DataFrame,
     *,

@@ -22,7 +22,7 @@ from journeysim.journey import Journey
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.planned import compute_planned_flows, group_into_chains
-from journeysim.report.run_inputs import choose_language
+from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (
     MARKERS,
     TEXT_COLOUR,
@@ -127,6 +127,7 @@ def emotion_curve(
     return figure
 
 
+@admit_guesses
 def wait_against_score(
     visits: Run | pl.DataFrame, *, ax: AxesLike | None = None, title: str = "Visit score by waiting time"
 ) -> Figure:
@@ -268,6 +269,7 @@ _FlowNodes = Mapping[tuple[int, str], _FlowNode]
 """Boxes of the flow diagram, keyed by step and touchpoint."""
 
 
+@admit_guesses
 def outcome_flows(
     steps: Run | pl.DataFrame, option: str | None = None, *, ax: AxesLike | None = None, title: str = ""
 ) -> Figure:
