@@ -33,6 +33,7 @@ from journeysim.language import (
     without_labels,
 )
 from journeysim.language.control_characters import escape_controls
+from journeysim.language.python_terms import name_arguments
 
 T = TypeVar("T")
 
@@ -97,6 +98,9 @@ class Problem:
 class JourneySimError(Exception):
     """Base class of all errors that journeysim raises deliberately. ``str(error)`` is in English."""
 
+    def __str__(self) -> str:
+        return name_arguments(super().__str__())
+
     def in_language(self, language: str) -> str:
         """Return the error message in the given language."""
         return render_message(without_labels(language), lazy_format(self.args[0]))
@@ -107,7 +111,7 @@ class JourneySimError(Exception):
 
     def _render_traceback_(self) -> list[str]:
         """Make Jupyter notebooks show only the error message instead of a full traceback."""
-        messages = self.list_messages("en")
+        messages = [*map(name_arguments, self.list_messages("en"))]
         heading = [f"{len(messages)} problems"] if len(messages) > 1 else []
         return (f"{type(self).__name__}: " + "\n".join([*heading, *messages])).splitlines()
 

@@ -10,12 +10,16 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import resources
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import yaml
 
 from journeysim.errors import Problem, find_closest_name, suggest_name
 from journeysim.language import LocalisedText, get_language, gettext_noop, lazy_format
+from journeysim.utils.guesses import HintsAtAttributes
+
+if TYPE_CHECKING:
+    import polars as pl
 
 T = TypeVar("T")
 
@@ -57,7 +61,16 @@ def to_current_metric(metric: str) -> str:
     return next((current for current, former in FORMER_METRICS.items() if former == metric), metric)
 
 
-class MetricDict(dict[str, T]):
+def add_metric_names(table: pl.DataFrame) -> pl.DataFrame:
+    """Give a table that has a column ``metric`` the documented names too, in ``metric_name``."""
+    if "metric" not in table.columns:
+        return table
+    return table.with_columns(
+        metric_name=table["metric"].replace([*FORMER_METRICS.values()], [*FORMER_METRICS])
+    )
+
+
+class MetricDict(dict[str, T], HintsAtAttributes):
     """A dictionary that takes either name of a metric, and whose `KeyError` suggests a valid name."""
 
     def __contains__(self, metric: Any) -> bool:
@@ -66,6 +79,9 @@ class MetricDict(dict[str, T]):
     def get(self, metric: str, default: Any = None) -> Any:
         """Return the value for either name of a metric, or the default."""
         return super().get(to_former_metric(metric), default)
+
+    def _ipython_key_completions_(self) -> list[str]:
+        return [*map(to_current_metric, self)]
 
     def __missing__(self, metric: Any) -> T:
         if metric in self:
@@ -226,6 +242,12 @@ def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> 
     return [Problem(file, 0, 0, path, "unknown metric", metric, suggest_metric(metric, known))]
 
 
+def list_meant_metrics(name: str) -> list[str]:
+    """Return the metrics that a name or standard term means, those of a market first."""
+    term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)
+    return [to_former_metric(name)] if name in METRICS else _METRICS_BY_SYNONYM.get(term, [])
+
+
 def suggest_metric(name: str, available: Iterable[str]) -> str:
     """Return a hint with the metric that an unknown name probably means, or an empty string.
 
@@ -235,12 +257,7 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
     available : the metrics that the run has.
     """
     known = list(available)
-    term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)
-    if name in METRICS:
-        candidates = [to_former_metric(name)]
-    elif term in _METRICS_BY_SYNONYM:
-        candidates = _METRICS_BY_SYNONYM[term]
-    else:
+    if not (candidates := list_meant_metrics(name)):
         close = find_closest_name(name, [*known, *METRICS, *FORMER_METRICS, *_METRICS_BY_SYNONYM])
         candidates = [] if close is None else _METRICS_BY_SYNONYM.get(close, [to_former_metric(close)])
     if not candidates:

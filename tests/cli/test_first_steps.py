@@ -85,7 +85,7 @@ def test_singulars():
 def test_the_longest_ending_names_the_format(tmp_path):
     names = ["a.CSV", "a.vidigi.csv", "a.mmd"]
     assert [infer_export_format(tmp_path / name) for name in names] == ["csv", "vidigi", "mermaid"]
-    with pytest.raises(InputError, match="add --format"):
+    with pytest.raises(InputError, match="the format of the export is not known"):
         infer_export_format(tmp_path / "a.txt")
 
 

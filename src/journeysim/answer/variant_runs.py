@@ -8,10 +8,10 @@ from typing import Any
 
 from journeysim.answer.finished_run import run
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.errors import InputError
 from journeysim.journey import Journey
 from journeysim.running import DEFAULT_EXECUTION
 from journeysim.scenario import Scenario, add_variants
+from journeysim.scenario.revisions import SCENARIO_ARGUMENTS, apply_arguments
 
 
 def compare(
@@ -28,7 +28,7 @@ def compare(
     scenario : a loaded scenario, a file or a dict.
     variants : at least two, by name. Each holds changes for all options: a list of ``PATH=VALUE`` as for
         ``--set``, or a mapping of paths to values as for `what_if`. None uses the scenario's ``variants``.
-    settings : arguments of `run`, such as ``replications``, ``jobs``, ``rules`` and ``out``. Steps are
+    settings : arguments of `run`, such as ``options``, ``market``, ``jobs`` and ``out``. Steps are
         recorded only with ``steps=True``.
 
     Returns
@@ -53,16 +53,13 @@ def compare(
 
     In a market, a variant can choose the model: ``{"market.word_of_mouth.model": "threshold"}``.
     """
+    options = settings.pop("options", None)
+    given = {key: value for key in SCENARIO_ARGUMENTS if (value := settings.pop(key, None)) is not None}
+    if options is not None or given:
+        scenario = apply_arguments(scenario, options, given)
     loaded = DEFAULT_EXECUTION.prepared(scenario, with_variants=True)
     if variants is not None or not loaded.variants:
         loaded = add_variants(loaded, variants or {})
-    if settings.keys() & {"options", "days", "grid"}:
-        raise InputError.at(
-            "compare",
-            "options, days and grid must be set in the scenario",
-            "",
-            "build the scenario with what_if",
-        )
     result = run(loaded, **{"steps": False, **settings})
     assert isinstance(result, VariantComparison)
     return result

@@ -15,13 +15,13 @@ The behavioural rules are functions of arrays. Only the month-by-month projectio
 from __future__ import annotations
 
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.node_attributes import list_person_ids
 from journeysim.market.dynamics.people import apportion
 from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.network.conversion import attach_networks
 from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list, read_network
 from journeysim.market.network.graph import Network
+from journeysim.market.network.node_ids import list_person_ids
 from journeysim.market.network.schema import NetworkForm, estimate_degree_statistics, generate_network
 from journeysim.market.parameters.behaviour import MAX_SPREAD, UNKNOWN, Behaviour
 from journeysim.market.parameters.former_presets import find_unknown_keys, remove_parameters

@@ -243,7 +243,9 @@ def scan_steps(run: Run) -> pl.LazyFrame:
             "save them with journeysim run SCENARIO --save-steps, or export the results by option with {}",
             format_command("export", run.folder or "RUN", "--table", "summary", "-o", "summary.csv"),
         )
-        raise InputError.at(locate_run(run), problem, "", hint)
+        raise InputError.at(
+            locate_run(run), problem, "", hint if run.folder else lazy_format("run it with steps=True")
+        )
     if run.folder is None:
         return run.steps.lazy()
     steps = add_missing_step_columns(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))

@@ -11,12 +11,13 @@ from datetime import datetime
 from functools import partial
 from itertools import count, groupby, product
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 from xml.sax.saxutils import quoteattr
 
 import polars as pl
 
 from journeysim.answer import MetricKey, OptionResult, Run, VariantComparison
+from journeysim.answer.names import TableName
 from journeysim.answer.tables.by_name import (
     RECORD_TABLES,
     REPLAYED_TABLES,
@@ -29,6 +30,7 @@ from journeysim.branch import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import gettext_noop, lazy_format
+from journeysim.metric_table import add_metric_names
 from journeysim.report.event_log import (
     ExportedLog,
     ExportedStep,
@@ -78,7 +80,7 @@ def export(
     to: str,
     path: str | Path | None = None,
     *,
-    table: str | None = None,
+    table: TableName | Literal["variants"] | None = None,
     option: str | None = None,
     replication: int | None = None,
     excel: bool = False,
@@ -93,7 +95,8 @@ def export(
         run's folder.
     table : for CSV and Parquet, one of `TABLES`. The default is the steps or, for a run with variants, the
         table that compares the variants.
-    option : the option whose event log, journey or roster is exported. The default is the baseline.
+    option : the option to export. The default is all in a table, and the baseline in a log, journey or
+        roster.
     replication : the replication (starting at 1) of an event log, or of a table that is built by simulating
         the run again. Logs use the first by default, and tables those of the run's attribute.
     excel : write CSV for Excel rather than for scripts, with a byte order mark and the locale's separators.
@@ -114,15 +117,15 @@ def export(
         If the file cannot be written.
     """
     check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
-    if table is None:
-        table = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
-    file = _choose_export_path(run, to, path, table)
+    usual = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
+    name = usual if table is None else table
+    file = _choose_export_path(run, to, path, name)
     if to in ("csv", "parquet"):
         # Stream the table, so that it can be larger than the available memory.
         if isinstance(run, VariantComparison):
-            frame = _stack_variants(run, table, option, replication)
+            frame = _stack_variants(run, name, option, replication)
         else:
-            frame = select_export_table(run, table, option, replication)
+            frame = select_export_table(run, name, option, replication)
         return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
@@ -240,8 +243,8 @@ def _stack_variants(
 
     This is the variant comparison table, or one table of all variants with a ``variant`` column.
     """
-    if name == VARIANTS_TABLE and option is None and replication is None:
-        return comparison.table.lazy()
+    if name == VARIANTS_TABLE and replication is None:
+        return _keep_option(comparison.table.lazy(), next(iter(comparison.runs.values())), option)
     tables = [
         select_export_table(run, name, option, replication).select(pl.lit(variant).alias("variant"), pl.all())
         for variant, run in comparison.runs.items()
@@ -257,9 +260,18 @@ def select_export_table(
     name = check_table_name(name)
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
-    if option is not None:
-        problem, hint = "this flag applies only to the roster table", "remove the flag, or add --table roster"
-        raise InputError.at("--option", problem, option, hint)
+    return _keep_option(_select_all_options(run, name, replication), run, option)
+
+
+def _keep_option(table: pl.LazyFrame, run: Run, option: str | None) -> pl.LazyFrame:
+    if option is None:
+        return table
+    if "option" not in table.collect_schema():
+        raise InputError.at("--option", "this table has no rows by option", option, "remove it")
+    return table.filter(option=find_option(run, option).name)
+
+
+def _select_all_options(run: Run, name: str, replication: int | None) -> pl.LazyFrame:
     if name in (STEPS_TABLE, "visits"):
         steps = scan_steps(run)
         return steps if name == STEPS_TABLE else run.visits.lazy()
@@ -268,7 +280,7 @@ def select_export_table(
         # Scripts may rely on getting these three for any run.
         if frame.is_empty() and name not in ("differences", "contrasts", "months"):
             raise refuse_table([run], name)
-        return frame.lazy()
+        return add_metric_names(frame).lazy()
     source = run if replication is None else run.trace(check_replication(run, replication))
     records: pl.DataFrame = getattr(source, name)
     return records.lazy()

@@ -37,7 +37,7 @@ from journeysim.journey import (
     parse_weekdays,
     to_former_data,
 )
-from journeysim.language import gettext_noop
+from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
 from journeysim.roster.shifts import (
     SATURDAY,
@@ -51,6 +51,7 @@ from journeysim.roster.shifts import (
 )
 from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
+from journeysim.utils.results import PlottedResult
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
 ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
@@ -390,8 +391,8 @@ TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
 """The names of the confirmation run's two options, in order. The run uses their translations."""
 
 
-@dataclass(frozen=True)
-class Staffing:
+@dataclass(frozen=True, repr=False)
+class Staffing(PlottedResult):
     """The cheapest staff schedule found, as returned by `staff`.
 
     Parameters
@@ -408,6 +409,7 @@ class Staffing:
     weeks : the number of replications on which the service levels are based.
     before : the roster that was already published for these dates, or None.
     ill : the sick employee and date, or None.
+    language : the language in which the result prints, or None for the map's.
     """
 
     run: Run
@@ -423,6 +425,7 @@ class Staffing:
     before: RosterPlan | None = None
     weeks: int = 0
     ill: Illness | None = None
+    language: Language | None = None
 
     @property
     def rosters(self) -> Mapping[str, Roster]:

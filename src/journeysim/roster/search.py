@@ -151,7 +151,7 @@ def staff(
         searched = loaded.overridden(loaded.replications * (_WEEKS_PER_RUN if by_date else 1))
         search = _RosterSearch(searched, option, wanted, rule, execution, by_date, ill, anew)
         staffing = _confirm_plan(search, search.find_cheapest(), loaded, settings, fresh)
-        return _add_cost_of_matching_today(search, staffing)
+        return replace(_add_cost_of_matching_today(search, staffing), language=language)
 
 
 def _plan_period(

@@ -55,7 +55,7 @@ def _write_results(run: RunData, folder: RunFolder) -> None:
     scenario = run.scenario
     names = [option.name for option in scenario.options]
     tasks = [[name] for name in names] if scenario.baseline_option.market is None else [names]
-    parts = (run.metrics, run._parameter_samples, run._leave_one_out)
+    parts = (run.metrics.drop("metric_name", strict=False), run._parameter_samples, run._leave_one_out)
     metrics = pl.concat(part for part in parts if part is not None)
     steps = None if run._steps is None else run._steps()
     with open_run_folder(folder.path, scenario, run.engine, steps=run.has_steps, resume=True):

@@ -1,4 +1,4 @@
-"""The expansion of a ``grid`` into options, with their names and their labels for readers."""
+"""The expansion of a ``grid`` into options and variants, with their names and their labels for readers."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from journeysim.journey import REMOVE, Document, Patch, make_problem, to_former_
 from journeysim.language import Wording, get_translations, gettext_noop, lazy_format
 
 MAX_GRID_SIZE = 1000
+SHARED_KEY_MESSAGE = gettext_noop("{} must be the same in every option, but option {} changes it")
 _MAX_LABEL_LENGTH = 40
 _STAFF_COUNT = re.compile(r'staff\.([^."]+)\.count')
 
@@ -68,6 +69,14 @@ def expand_grid(
             for path, index in places.items()
         )
     return combined
+
+
+def name_variant(patch: Patch) -> str:
+    """Return a name such as ``threshold``, ``customers=800`` or, for a whole section, ``network 2``."""
+    if isinstance(patch.value, dict | list):
+        return f"{patch.parts[-1]} {int(patch.loc[-1]) + 1}"
+    (text,) = _format_grid_values([patch.value])
+    return text if text.isidentifier() else _format_grid_label(patch.path, text)
 
 
 def _format_grid_label(path: str, value: str) -> str:

@@ -21,6 +21,8 @@ from journeysim.scenario.scenario_loader import (
     what_if,
 )
 
+SCENARIO_ARGUMENTS = ("days", "months", "grid", "market", "set", "behaviour")
+
 
 def apply_arguments(
     given: Scenario | Journey | str | Path | Mapping[str, Any],
@@ -29,7 +31,7 @@ def apply_arguments(
 ) -> Scenario:
     """Return a scenario updated with the arguments that were passed to `journeysim.run`.
 
-    The arguments are ``options``, ``days``, ``months``, ``grid`` and ``market``.
+    The arguments are ``options`` and `SCENARIO_ARGUMENTS`.
 
     Raises
     ------
@@ -43,8 +45,15 @@ def apply_arguments(
             hint = 'use days, or add one with market={"customers": 12000}'
             raise InputError.at("months", "a horizon in months needs a market", "", hint)
         return _add_changes(scenario, {"market.months": settings["months"]})
+    if isinstance(file := settings.get("behaviour"), str | Path) and Path(file).is_file():
+        settings = {**settings, "behaviour": Path(file).resolve()}  # else it would be sought beside the map
+    changes, settings = settings.get("set", ()), {key: settings[key] for key in settings if key != "set"}
     if isinstance(given, Journey) or not (isinstance(given, Scenario) or is_scenario(given)):
-        return what_if(given, {DEFAULT_OPTION_NAME: {}} if options is None else options, **settings)
+        options = {DEFAULT_OPTION_NAME: {}} if options is None else options
+        if isinstance(changes, Mapping):
+            return what_if(given, options, set=changes, **settings)
+        scenario = what_if(given, options, **settings)
+        return _add_changes(scenario, changes) if changes else scenario
     if options is not None:
         raise InputError.at(
             "options",
@@ -56,7 +65,7 @@ def apply_arguments(
     if "days" in settings and ("market" in settings or scenario.baseline_option.market is not None):
         hint = "use months instead"
         raise InputError.at("days", "a scenario with a market is simulated in months, not days", "", hint)
-    return _replace_settings(scenario, settings)
+    return _replace_settings(scenario, settings, changes)
 
 
 def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapping[str, Any]]) -> Scenario:
@@ -77,9 +86,9 @@ def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapp
     return _replace_settings(scenario, {"variants": entries})
 
 
-def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenario:
-    """Reload a scenario with new values for some of its top-level keys."""
-    source = _get_source(scenario)
+def _replace_settings(scenario: Scenario, settings: Mapping[str, Any], changes: Changes = ()) -> Scenario:
+    """Reload a scenario with new values for some of its top-level keys, and any further changes."""
+    source = _extend_source(_get_source(scenario), changes)
     attached, problems = dict(source.document.attached), list[Problem]()
     given = {"scenario": scenario.name, **convert_settings(settings, attached)}
     adopted = adopt_names(Document(given, ""), problems)
@@ -112,13 +121,16 @@ def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
 
     See `Scenario.patched`.
     """
-    source = _get_source(scenario)
+    return _reload(scenario, _extend_source(_get_source(scenario), changes))
+
+
+def _extend_source(source: ScenarioSource, changes: Changes) -> ScenarioSource:
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached)
     paths = [parse_change(change).parts for change in added]
     remaining = [change for change in source.changes if parse_change(change).parts not in paths]
     document = replace(source.document, attached=attached)
-    return _reload(scenario, replace(source, document=document, changes=(*remaining, *added)))
+    return replace(source, document=document, changes=(*remaining, *added))
 
 
 Scenario._add_changes = _add_changes  # the class cannot import the loader, which imports it

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -18,18 +19,26 @@ from journeysim.journey import (
     Loc,
     Patch,
     get_nested,
+    make_problem,
     parse_setting,
     read_patches,
     read_removals,
     sort_problems,
 )
-from journeysim.language import join_names, lazy_format
+from journeysim.language import LazyMessage, join_names, lazy_format
+from journeysim.scenario.file_format import MAX_VARIANTS
+from journeysim.scenario.grid import SHARED_KEY_MESSAGE, expand_grid, name_variant
+from journeysim.scenario.key_uses import SHARED_MARKET_KEYS
 from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
 from journeysim.scenario.scenario import Scenario, Variant
 
 
 def load_variants(
-    base: Scenario, document: Document, map_folder: Path | None, load: Callable[[Sequence[Patch]], Scenario]
+    base: Scenario,
+    document: Document,
+    map_folder: Path | None,
+    load: Callable[[Sequence[Patch]], Scenario],
+    swept: Mapping[str, Sequence[Patch]],
 ) -> Scenario:
     """Load a scenario's variants (alternative sets of assumptions) and attach them to the scenario.
 
@@ -38,9 +47,10 @@ def load_variants(
     Parameters
     ----------
     base : the scenario without variants.
-    document : the parsed scenario, with a valid key ``variants``.
+    document : the parsed scenario, whose key ``variants`` is valid if it has one.
     map_folder : the folder that contains the map's data files.
     load : reloads the scenario with further changes for all options.
+    swept : the variants that the grid makes, each of which is combined with each written one.
 
     Raises
     ------
@@ -49,9 +59,14 @@ def load_variants(
     """
     variants: list[Variant] = []
     problems: dict[str, Sequence[Problem]] = {}
-    for number, name in enumerate(document.data["variants"], start=1):
+    pairs = [*product(document.data.get("variants", [""]), swept or [""])]
+    if len(pairs) > MAX_VARIANTS:
+        problem = lazy_format("from 2 to {} variants are required", MAX_VARIANTS)
+        raise InputError([make_problem(document, ("grid",), problem, str(len(pairs)))])
+    for number, (own, point) in enumerate(pairs, start=1):
+        name = " and ".join(filter(None, (own, point)))
         try:
-            patches = _read_patches(document, ("variants", name))
+            patches = [*_read_patches(document, ("variants", own)), *swept.get(point, ())]
             scenario = load(patches)
         except InputError as error:
             problems[name] = error.problems
@@ -59,12 +74,39 @@ def load_variants(
         # The variant's name comes first, so that it also begins the name of the variant's folder.
         title = f"{name}: {base.name}"
         scenario = replace(scenario, name=title, settings={**scenario.settings, "scenario": title})
-        written, files = _resolve_variant(document, name, patches, map_folder, f"variant-{number}")
+        written, files = _resolve_variant(document, own, patches, map_folder, f"variant-{number}")
         variants.append(Variant(name, scenario, written, files))
     if problems:
-        raise InputError(sort_problems(_merge_problems(problems, len(document.data["variants"]))))
+        raise InputError(sort_problems(_merge_problems(problems, len(pairs))))
     warnings = _merge_problems({each.name: each.scenario.warnings for each in variants}, len(variants))
     return replace(base, variants=tuple(variants), warnings=tuple(warnings))
+
+
+def split_grid(
+    scenario: Document, problems: Iterable[Problem]
+) -> tuple[Document, dict[str, tuple[Patch, ...]]]:
+    """Take the keys that options may not change out of a grid, and combine them into variants.
+
+    Return the scenario with the rest of its grid, and each variant's changes by its name. ``problems``
+    are those of loading the whole grid as options, and name the keys that only this market refuses.
+    """
+    refused = [
+        f"{each.problem.args[0]}."
+        for each in problems
+        if isinstance(each.problem, LazyMessage) and each.problem.template == SHARED_KEY_MESSAGE
+    ]
+    refused += [f"market.{key}." for key in SHARED_MARKET_KEYS]
+    grid = scenario.data.get("grid", {})
+    shared = {
+        path: grid[path]
+        for path in grid
+        if any(f"{path}.".startswith(key) or key.startswith(f"{path}.") for key in refused)
+    }
+    rest = {path: grid[path] for path in grid if path not in shared}
+    combined = expand_grid(scenario, shared, ()) if shared else {}
+    short = {" and ".join(map(name_variant, patches)): patches for patches in combined.values()}
+    variants = short if len(short) == len(combined) else combined
+    return replace(scenario, data=scenario.data | {"grid": rest}), variants
 
 
 def _read_patches(document: Document, loc: Loc) -> list[Patch]:

@@ -1,4 +1,4 @@
-"""Hints for Python attributes and arguments that do not exist, by synonym first and then by spelling."""
+"""Hints for Python attributes and arguments that do not exist, by synonym, meaning and then spelling."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from journeysim.errors import find_closest_name
 P = ParamSpec("P")
 T = TypeVar("T")
 
+_NODE_GUESSES = "node nodes ids graph attributes node_attribute node_attributes node_data"
+_TABLE_GUESSES = "df data dataframe to_df to_dataframe to_frame to_polars to_csv table summary results head"
 _ATTRIBUTES = {
     "journeysim": {
         "load_journey or load_scenario": "load read read_yaml from_yaml load_yaml load_map Map Branch Model",
@@ -43,7 +45,7 @@ _ATTRIBUTES = {
         "run.to_pandas()": "df data dataframe to_df to_dataframe to_frame head",
         "run.differences": "compare comparison diff",
         "run.plot()": "show draw chart figure",
-        "run.customers or journeysim.report.retention_curve(run)": "survival retention churn",
+        'run.customers, run.table("retention") or run.table("churn")': "survival retention churn",
         "run.steps or run.visits": "log events event_log records waits",
         "run.document": "to_dict",
         "run.recommendation": "best winner",
@@ -51,7 +53,13 @@ _ATTRIBUTES = {
         "run.to_excel(file)": "to_xlsx",
         "journeysim.report.export(run, format, file)": "export to_parquet to_xes",
     },
-    "VariantComparison": {"the run of one variant, comparison[name]": "to_csv to_pandas npv table"},
+    "VariantComparison": {"comparison.runs": "variants keys items values"},
+    "FittedMaps": {"fitted.journey": "map run draw patched to_yaml save"},
+    "MarketMonth": {"month.node_id or month.node_values(graph, attribute)": _NODE_GUESSES},
+    "Customers": {
+        "customers.person": "customer_id",
+        "customers.node_id or customers.node_values(graph, attribute)": _NODE_GUESSES,
+    },
 }
 """For the package and its main classes, what to use, and the names that people try instead."""
 
@@ -68,6 +76,10 @@ _ARGUMENTS = {
     "options": "scenarios what_if",
     "grid": "sweep parameters params",
     "changes": "set overrides patches params months",
+    "set": "changes overrides patches patch",
+    "minimise": "smallest maximise maximize",
+    "min_difference": "lead delta",
+    "confirm_replications": "fresh",
     "zone": "timezone tz",
     "place": "branch",
     "language": "lang",
@@ -75,12 +87,12 @@ _ARGUMENTS = {
 """For each argument, the names that people try instead."""
 
 
-def _suggest(name: str, known: Iterable[str], synonyms: Mapping[str, str]) -> str:
-    """Return the advice that ends an error message about an unknown name."""
+def _suggest(name: str, known: Iterable[str], synonyms: Mapping[str, str], place: str) -> str:
+    """Return the advice that ends an error message about an unknown name, which may belong in ``place``."""
     if meant := [use for use, guesses in synonyms.items() if name in guesses.split()]:
         return f"use {' or '.join(meant)}"
     close = find_closest_name(name, (each for each in known if not each.startswith("_")), cutoff=0.75)
-    return "" if close is None else f"did you mean {close}?"
+    return f"did you mean {close}?" if close and (not place or name in close) else place
 
 
 @dataclass(frozen=True, repr=False)
@@ -91,10 +103,16 @@ class UnknownAttribute:
     name: str
 
     def __str__(self) -> str:
+        from journeysim.presentation.hints import locate_attribute  # a listed exception to the layers
+
         is_module = inspect.ismodule(self.owner)
         title: str = (self.owner if is_module else type(self.owner)).__name__  # type: ignore[attr-defined]
         subject = f"module {title!r}" if is_module else f"{title!r} object"
-        hint = _suggest(self.name, dir(self.owner), _ATTRIBUTES.get(title, {}))
+        known, synonyms = dir(self.owner), _ATTRIBUTES.get(title, {})
+        place = locate_attribute(self.owner, self.name)
+        if "to_pandas" in known and self.name in _TABLE_GUESSES.split():
+            place = "use to_pandas(), or print it"
+        hint = _suggest(self.name, known, synonyms, place)
         return f"{subject} has no attribute {self.name!r}; {hint or 'dir() lists the attributes'}"
 
     __repr__ = __str__
@@ -114,6 +132,13 @@ class HintsAtAttributes:
             raise AttributeError(UnknownAttribute(self, name))
 
 
+def place_keyword(name: str, known: Iterable[str]) -> str:
+    """Return where a key or metric belongs, if a function with the ``known`` arguments takes changes."""
+    from journeysim.presentation.hints import locate_keyword  # a listed exception to the layers
+
+    return "".join(locate_keyword(name, each) for each in known if each in ("set", "changes"))
+
+
 def hint_at_arguments(function: Callable[P, T]) -> Callable[P, T]:
     """Make a function answer an unknown keyword argument with a hint. This adds one frame to the stack."""
     known = list(inspect.signature(function).parameters)
@@ -124,7 +149,8 @@ def hint_at_arguments(function: Callable[P, T]) -> Callable[P, T]:
         for name in kwargs:
             if name not in known:
                 advice = (
-                    _suggest(name, known, synonyms) or f"it takes {', '.join(known).removeprefix('self, ')}"
+                    _suggest(name, known, synonyms, place_keyword(name, known))
+                    or f"it takes {', '.join(known).removeprefix('self, ')}"
                 )
                 raise TypeError(
                     f"{function.__qualname__}() got an unexpected keyword argument {name!r}; {advice}"

@@ -56,7 +56,7 @@ assert f"{window.name} may be just as good" in " ".join(found.recommendation["re
 """,
     "05-my-own-rule": """
 for compared in (
-    ("wait_mean_min", "from 4"), ("reneged_fraction", "from 4"), ("score_mean", "then first", "from 4")
+    ("wait_mean_min", "from 4"), ("abandonment_rate", "from 4"), ("score_mean", "then first", "from 4")
 ):
     change, error = difference(*compared)
     assert change < -2 * error, compared
@@ -158,7 +158,7 @@ SD = {
     "told_good": [(760, 820), (740, 850), (300, 300)],
     "retained_fraction": [(0.0015, 0.002), (0.0013, 0.0016), (0.00064, 0.00093)],
     "customers_end": [(16, 16), (18, 16), (5.4, 5.3)],
-    "worth_3_years": [(8400, 6300)],
+    "npv_3_years": [(8400, 6300)],
 }
 for metric, pairs in SD.items():
     rows = [key for key in samples if key[0] == metric]

@@ -12,11 +12,11 @@ from tests.support.market.maps import write_market
 PAGE = "docs/how-to/analyst.md"
 REPLACEMENTS = (
     ('"lunch-hour"', '"../small/scenario.yaml"'),
-    ("lead=0.5", "lead=0.5, at_most=20"),
+    ("min_difference=0.5", "min_difference=0.5, max_replications=20"),
     ("customers=3000", "customers=1000"),
     ("vary=", "replications=2, vary="),
-    ("costs=", "replications=2, fresh=2, costs="),
-    ("30_000", "3_000, replications=2, fresh=2"),
+    ("costs=", "replications=2, confirm_replications=2, costs="),
+    ("30_000", "3_000, replications=2, confirm_replications=2"),
 )
 """Replacements that make the examples faster to run."""
 

@@ -12,8 +12,8 @@ import journeysim
 from journeysim.answer import build_headline_table, decide
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.cli.texts.answer import format_answer
-from journeysim.cli.texts.searches import format_selection
 from journeysim.errors import InputError
+from journeysim.presentation.searches import format_selection
 from journeysim.report.html.first_page import build_first_page
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario

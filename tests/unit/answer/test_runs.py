@@ -157,7 +157,9 @@ def test_unfinished_run_resumes_only_on_request(folder):
     small = build_scenario(folder, "Today")
     with pytest.raises(ArithmeticError):
         run(small, jobs=1, out=folder / "runs", progress=stop)
-    with pytest.raises(InputError, match=r"contains an unfinished run of this scenario, hint: add --resume"):
+    with pytest.raises(
+        InputError, match=r"contains an unfinished run of this scenario, hint: add resume=True"
+    ):
         run(small, jobs=1, out=next((folder / "runs").iterdir()))
     assert "--resume continues it" in run(small, jobs=1, out=folder / "runs").notes[0]
 
@@ -175,7 +177,7 @@ def test_folder_of_another_run_is_rejected_with_the_difference(folder):
 def test_steps_cannot_be_added_to_an_existing_run(folder):
     small = build_scenario(folder, "Today")
     saved = run(small, jobs=1, out=folder / "runs", steps=False)
-    with pytest.raises(InputError, match=r"started without --save-steps"):
+    with pytest.raises(InputError, match=r"started without steps=True"):
         run(small, jobs=1, out=saved.folder, steps=True)
 
 
@@ -183,9 +185,7 @@ def test_run_with_another_results_version_is_rejected(folder):
     small = build_scenario(folder, "Today")
     path = run(small, jobs=1, out=folder / "runs").folder / "run.json"
     path.write_text(json.dumps(json.loads(path.read_text()) | {"results": 0}))
-    with pytest.raises(
-        InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* --runs-dir"
-    ):
+    with pytest.raises(InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* out="):
         run(small, jobs=1, out=folder / "runs", resume=True)
 
 

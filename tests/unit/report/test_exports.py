@@ -318,19 +318,19 @@ def test_only_step_exports_require_saved_steps(tmp_path):
         ({"to": "xes", "option": "Twoo"}, "did you mean Two"),
         ({"to": "xes", "replication": 3}, "a replication from 1 to 2 is required"),
         ({"to": "csv", "table": "stpes"}, "did you mean steps"),
-        ({"to": "xes", "table": "steps"}, "--table: .* the xes format, found steps, .*: csv, parquet$"),
-        ({"to": "csv", "option": "Two"}, "--option: this flag applies only to the roster table"),
+        ({"to": "xes", "table": "steps"}, "table: .* the xes format, found steps, .*: csv, parquet$"),
+        ({"to": "csv", "option": "Tow"}, "option: no option has this name"),
         (
             {"to": "csv", "option": "Two", "replication": 1},
-            "--replication: .* the csv format.*: xes, ocel, vidigi$",
+            "replication: .* the csv format.*: xes, ocel, vidigi$",
         ),
         (
             {"to": "mermaid", "replication": 2},
-            "--replication: this flag does not apply to the mermaid format",
+            "replication: this argument does not apply to the mermaid format",
         ),
         (
             {"to": "xes", "excel": True},
-            "--excel: this flag does not apply to the xes format, hint: .*: csv, vidigi$",
+            "excel: this argument does not apply to the xes format, hint: .*: csv, vidigi$",
         ),
     ],
 )

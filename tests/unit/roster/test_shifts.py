@@ -100,7 +100,7 @@ def test_night_shift_is_written_in_clock_times() -> None:
 
 @pytest.mark.parametrize("text", ["4", "4h,", "45min", "25h", "0h", "long"])
 def test_invalid_shift_lengths_are_rejected(text: str) -> None:
-    with pytest.raises(InputError, match="--shifts"):
+    with pytest.raises(InputError, match="shifts: "):
         parse_lengths(text)
 
 
@@ -122,5 +122,5 @@ def test_parse_target(text: str, target: Target) -> None:
 
 @pytest.mark.parametrize("text", ["80%", "wait_mean_min <= 5", "100% in 5 min", "80% in 5", "0% in 1 min"])
 def test_invalid_target_is_rejected(text: str) -> None:
-    with pytest.raises(InputError, match="--target"):
+    with pytest.raises(InputError, match="targets: "):
         parse_target(text)

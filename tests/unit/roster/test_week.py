@@ -352,8 +352,8 @@ def test_staff_with_appointments_are_not_replanned(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("asked", "message"),
     [
-        ({"ill": Illness("Fara", MONDAY)}, "--sick: .*did you mean Farah"),
-        ({"ill": Illness("Farah", date(2027, 2, 5))}, "--sick: at least one day on which the branch is open"),
+        ({"ill": Illness("Fara", MONDAY)}, "sick: .*did you mean Farah"),
+        ({"ill": Illness("Farah", date(2027, 2, 5))}, "sick: at least one day on which the branch is open"),
     ],
 )
 def test_invalid_sickness_is_rejected(path: Path, asked: dict[str, Illness], message: str) -> None:

@@ -199,7 +199,7 @@ def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
         run(make_scenario(), jobs=1, steps=False, out=tmp_path, progress=progress)
     (folder,) = tmp_path.iterdir()
     assert "until:" in (folder / "scenario.yaml").read_text()
-    with pytest.raises(InputError, match="--resume"):
+    with pytest.raises(InputError, match="resume=True"):
         run(make_scenario(), jobs=1, steps=False, out=folder)
     again = run(make_scenario(), jobs=1, steps=False, out=tmp_path, resume=True)
     assert again.stop == stopped.stop

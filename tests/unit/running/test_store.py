@@ -244,7 +244,7 @@ def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     path = sorted((folder / "chunks").glob(f"{kind}-*"))[0]
     path.write_bytes(path.read_bytes()[:300])
     damaged = open_run(folder) if kind == "steps" else None
-    with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*--resume"):
+    with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*resume=True"):
         _ = damaged.steps if damaged else open_run(folder)
     repaired = again()
     assert [note for note in repaired.notes if path.name in note]
@@ -270,7 +270,7 @@ def test_damaged_file_is_repaired_without_losing_replications(kept, name, is_sho
     chunks = stamps(folder / "chunks")
     undamaged = (folder / name).read_bytes()
     (folder / name).write_bytes(undamaged[: int(share * len(undamaged))])
-    with contextlib.nullcontext() if is_shown else pytest.raises(InputError, match=r"hint: .*--resume"):
+    with contextlib.nullcontext() if is_shown else pytest.raises(InputError, match=r"hint: .*resume=True"):
         open_run(folder)
     again()
     assert (folder / name).read_bytes() == undamaged
@@ -289,7 +289,7 @@ def test_modified_saved_scenario_is_rejected(kept):
     text = (folder / "scenario.yaml").read_text()
     (folder / "scenario.yaml").write_text(text.replace("seed: 2", "seed: 3"))
     (folder / "files/times.csv").unlink()  # the scenario does not refer to this file
-    with pytest.raises(InputError, match=r"changed or damaged since it started, hint: .*--resume"):
+    with pytest.raises(InputError, match=r"changed or damaged since it started, hint: .*resume=True"):
         run(folder / "scenario.yaml", out=folder, resume=True)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from journeysim.cli.texts.ranking import format_allocation
+from journeysim.presentation.ranking import format_allocation
 from journeysim.search import BranchRanking, best_for
 from journeysim.search.branches import BranchGains
 from journeysim.statistics import Estimate

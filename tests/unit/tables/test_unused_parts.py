@@ -55,7 +55,9 @@ def test_the_times_of_steps_are_found_under_other_headings(tmp_path, head, cells
 
 def test_unclear_times_are_refused_with_flags_that_work(tmp_path):
     path = write_steps(tmp_path, "Von,Bis", f"{START},{END}")
-    with pytest.raises(InputError, match="--column start=Von --column end=Bis, or use --column end=NAME"):
+    with pytest.raises(
+        InputError, match=r'columns={"start": "Von", "end": "Bis"}, or use columns={"end": "NAME"}'
+    ):
         read_step_log([path])
     assert read_step_log([path], columns={"start": "Von", "end": "Bis"}).rows["service_s"].sum() == 3600
     log = read_step_log([path], columns={"end": "Bis"})
@@ -108,7 +110,7 @@ def list_customers(tenure, answers):
 def test_a_list_of_customers_is_never_read_in_another_layout(answers):
     known = fit_churn(list_customers("Account length", answers), period="month")
     assert known.records[0].customers["churned"].sum() == 20
-    with pytest.raises(InputError, match=r"columns Age, Stint, Total calls.*--column tenure=NAME"):
+    with pytest.raises(InputError, match=r'columns Age, Stint, Total calls.*columns={"tenure": "NAME"}'):
         fit_churn(list_customers("Stint", answers))
     named = fit_churn(list_customers("Stint", answers), period="month", columns={"tenure": "Stint"})
     assert named.parameters == known.parameters
@@ -119,7 +121,7 @@ def test_unknown_answers_and_headings_of_customers_are_refused_by_name(tmp_path)
     with pytest.raises(InputError, match=r"customer left is required, found A in column churned.*1 or 0"):
         fit_churn(write(tmp_path, f"tenure_months,churned\n{rows}"))
     file = write(tmp_path, "Span,Weg\n" + rows.replace("A", "yes").replace("B", "no"))
-    with pytest.raises(InputError, match="--column tenure=NAME --column churned=NAME"):
+    with pytest.raises(InputError, match=r'columns={"tenure": "NAME", "churned": "NAME"}'):
         fit_churn(file)
     named = fit_churn(file, period="month", columns={"tenure": "Span", "churned": "Weg"})
     assert named.records[0].customers["churned"].sum() == 20
@@ -127,7 +129,7 @@ def test_unknown_answers_and_headings_of_customers_are_refused_by_name(tmp_path)
 
 def test_steps_with_unknown_headings_are_refused_with_the_flags_for_a_log_of_cases(tmp_path):
     text = write_steps(tmp_path, "Start,End", f"{START},{END}").read_text().replace("Case ID", "Dossier")
-    with pytest.raises(InputError, match="--column case=NAME --column activity=NAME"):
+    with pytest.raises(InputError, match=r'columns={"case": "NAME", "activity": "NAME"}'):
         read_log(write(tmp_path, text))
 
 
@@ -144,7 +146,7 @@ def test_a_customer_table_names_other_rows_and_the_column_of_a_bad_cell(tmp_path
     assert 'these rows were not used: "Our branch", "By Li", "2027-04 d"' in printed
     assert "lack the customers or the departures: 2027-02" in printed
     assert "not used: #4" in printed
-    with pytest.raises(InputError, match=r"found many in column closed.*--column closed=NAME"):
+    with pytest.raises(InputError, match=r'found many in column closed.*columns={"closed": "NAME"}'):
         fit_churn(write(tmp_path, text.replace(",9,c", ",many,c")))
 
 

@@ -30,7 +30,7 @@ from journeysim.answer.estimates.results import (
 )
 from journeysim.journey import Journey, get_nested, look_up_key, split_path, to_former_data
 from journeysim.language import get_translations, translate_name, use_language
-from journeysim.metric_table import to_former_metric
+from journeysim.metric_table import add_metric_names, to_former_metric
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import Samples, finite_or_none, paired_difference
@@ -75,7 +75,7 @@ class ComparedRun(RunData):
             if self._jackknife_samples is None
             else make_metrics_comparable(self._jackknife_samples, self.scenario)
         )
-        run = replace(self, metrics=metrics, _jackknife_samples=by_part)
+        run = replace(self, metrics=add_metric_names(metrics), _jackknife_samples=by_part)
         # Prevent the metrics from being adjusted a second time.
         vars(run)["on_equal_terms"] = run
         return run
@@ -221,8 +221,9 @@ class ComparedRun(RunData):
     def differences(self) -> pl.DataFrame:
         """The differences between each option and the baseline, paired by replication.
 
-        The columns are ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`;
-        ``difference``, the mean; ``low`` and ``high``, the limits of its unadjusted 95% confidence interval;
+        The columns are ``option``, ``scope``, ``name``, ``metric_name``, ``metric`` and ``month`` as in
+        `metrics`; ``difference``, the mean;
+        ``low`` and ``high``, the limits of its unadjusted 95% confidence interval;
         ``p``, the unadjusted p-value; ``p_adjusted``, the p-value with Holm's correction over the options;
         ``variance_removed_fraction``, the variance reduction from common random numbers; ``n``, the number of
         replications with both values; and ``real``, whether ``p_adjusted`` is below 0.05.

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import polars as pl
 
-from journeysim.metric_table import FORMER_METRICS, METRICS, MetricDict
+from journeysim.metric_table import METRICS, MetricDict, add_metric_names
 from journeysim.scenario import Contrast
 from journeysim.statistics import (
     Difference,
@@ -234,10 +234,7 @@ def build_summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
         for option in options
         for key, estimate in option.estimates.items()
     ]
-    frame = _build_frame(rows, ("mean", "low", "high"), {"n": pl.Int64})
-    return frame.with_columns(
-        metric_name=pl.col("metric").replace([*FORMER_METRICS.values()], [*FORMER_METRICS])
-    )
+    return _build_frame(rows, ("mean", "low", "high"), {"n": pl.Int64})
 
 
 def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
@@ -413,7 +410,7 @@ def _build_frame(
     # Building by column is several times faster than building by row.
     columns = zip(*rows, strict=True) if rows else [()] * len(schema)
     frame = pl.DataFrame(dict(zip(schema, columns, strict=True)), schema=schema)
-    return frame.with_columns(pl.col(numbers).fill_nan(None))
+    return add_metric_names(frame.with_columns(pl.col(numbers).fill_nan(None)))
 
 
 @dataclass(frozen=True)

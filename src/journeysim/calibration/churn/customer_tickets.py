@@ -94,7 +94,11 @@ def read_customer_tickets(
         The log cannot be read, or it has no customer ids or no waits.
     """
     with TemporaryDirectory() as folder:
-        files = [write_frame_to_file(log, Path(folder))] if isinstance(log, DataFrameLike) else to_paths(log)
+        files = (
+            [write_frame_to_file(log, Path(folder), "tickets")]
+            if isinstance(log, DataFrameLike)
+            else to_paths(log)
+        )
         read = read_files(files, None, lambda files, _: _read_rows(files, columns, date_order))
         places = read.rows.partition_by("place") if "place" in read.rows.columns else [read.rows]
         branches = [_clean_branch(read, rows, number) for number, rows in enumerate(places)]

@@ -48,6 +48,7 @@ from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_be
 from journeysim.tables import parse_date_order
 from journeysim.tables.labels import describe_spellings
 from journeysim.utils.guesses import hint_at_arguments
+from journeysim.utils.results import PlottedResult
 
 _FLATTENED = gettext_noop(
     "Churn peaks when contracts end, which the model cannot represent, so it was spread evenly over "
@@ -55,8 +56,8 @@ _FLATTENED = gettext_noop(
 )
 
 
-@dataclass(frozen=True, eq=False)
-class CustomerFit(Mapping[str, Any]):
+@dataclass(frozen=True, eq=False, repr=False)
+class CustomerFit(PlottedResult, Mapping[str, Any]):
     """Behaviour parameters estimated from a bank's customer data.
 
     Pass it to `journeysim.what_if` as ``behaviour``. As a mapping, it holds what a scenario file would have
@@ -162,7 +163,7 @@ class CustomerFit(Mapping[str, Any]):
     def __len__(self) -> int:
         return len(self._to_behaviour())
 
-    def __repr__(self) -> str:
+    def _describe(self) -> str:
         lines = [*filter(None, (self.caveat, self.headline, *(each.sentence for each in self.found)))]
         lines += [note for note in self.notes if note not in (self.headline, *self.warnings)]
         lines += [

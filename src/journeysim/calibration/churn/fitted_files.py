@@ -179,7 +179,7 @@ def customers_text(
             else assumed_note
         )
         lines = [
-            repr(fit),
+            fit._describe(),
             "",
             lazy_format("Wrote {}. To use it, add `behaviour: {}` to a scenario.", path, path.name),
             lazy_format("{}.", assumed_note),

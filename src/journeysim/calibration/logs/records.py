@@ -218,11 +218,11 @@ def read_log(
         return replace(log, doubt=ambiguity)
 
 
-def write_frame_to_file(table: DataFrameLike, folder: Path) -> DataFile:
+def write_frame_to_file(table: DataFrameLike, folder: Path, name: str = "DataFrame") -> DataFile:
     """Write a DataFrame to a Parquet file, because all log readers take files."""
     path = folder / "DataFrame.parquet"
     to_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
-    return DataFile(path, "DataFrame", is_text=False)
+    return DataFile(path, name, is_text=False)
 
 
 def to_paths(paths: str | Path | Iterable[str | Path] | DataFrameLike) -> list[Path]:

@@ -157,7 +157,7 @@ def fit(
         return
     from journeysim.calibration import maps_from_log, parse_date_argument
     from journeysim.cli.terminal import print_notes, show_stages
-    from journeysim.cli.texts.records import format_fit
+    from journeysim.presentation.records import format_fit
     from journeysim.utils.files import check_writable_file
 
     if not logs and not customers:
@@ -309,8 +309,8 @@ def backtest(
         predict_days,
     )
     from journeysim.cli.terminal import progress_bar
-    from journeysim.cli.texts.records import format_case_validation, format_validation
     from journeysim.journey import load_journey
+    from journeysim.presentation.records import format_case_validation, format_validation
     from journeysim.report import plot_backtest, plot_case_backtest, save_figure
     from journeysim.utils.files import check_writable_folder, make_folder
 

@@ -46,7 +46,7 @@ from journeysim.cli.outputs import (
     mark_as_latest,
 )
 from journeysim.errors import InputError, Problem, parse_all
-from journeysim.language import gettext_noop, lazy_format, translate_lazy, use_language
+from journeysim.language import gettext_noop, lazy_format, use_language
 
 if TYPE_CHECKING:
     from journeysim.search import Illness, Sensitivity, ShiftRule
@@ -104,8 +104,8 @@ def optimise(
 ) -> None:
     """Find the service improvement that returns the most 3-year NPV for its cost."""
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
-    from journeysim.cli.texts.searches import format_budget, format_golden, format_golden_tables
     from journeysim.cli.texts.tables import TableRequest
+    from journeysim.presentation.searches import format_budget, format_golden, format_golden_tables
     from journeysim.scenario import is_for_all_branches
     from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search, golden_document
 
@@ -219,7 +219,7 @@ def best(
 ) -> None:
     """Select the best option of a scenario by one metric, with a guaranteed probability of being right."""
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
-    from journeysim.cli.texts.searches import format_selection
+    from journeysim.presentation.searches import format_selection
     from journeysim.search import SelectionRule, select as search, usual_lead, usual_metric
 
     destination = Destination.parse(output, runs_dir)
@@ -309,8 +309,8 @@ def sensitivity(
         read_scenario,
         show_search_progress,
     )
-    from journeysim.cli.texts.searches import format_sensitivity, format_sensitivity_tables
     from journeysim.cli.texts.tables import TableRequest
+    from journeysim.presentation.searches import format_sensitivity, format_sensitivity_tables
     from journeysim.running import RunFolder
     from journeysim.scenario import refuse_processes
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
@@ -371,19 +371,10 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     files += [] if path is None else [path]
     if not files or not any(swing.most > 0 for swing in result.swings):
         return []
-    import polars as pl
+    from journeysim.presentation.tornado import plot_sensitivity
+    from journeysim.report import save_figure
 
-    from journeysim.cli.texts.searches import format_sensitivity_question
-    from journeysim.report import save_figure, tornado
-
-    is_significant = (pl.col("low") > 0) | (pl.col("high") < 0)
-    # Plot only the parameters with a significant effect, or all parameters if none is significant.
-    significant = result.table.filter(is_significant.any().over("parameter"))
-    table = significant if significant.height else result.table
-    texts = {end.text: translate_lazy(end.text) for swing in result.swings for end in swing.ends}
-    table = table.with_columns(pl.col("value").replace(texts))
-    currency = result.scenario.baseline_option.journey.currency
-    figure = tornado(table, result.metric, currency=currency, title=format_sensitivity_question(result))
+    figure = plot_sensitivity(result)
     for file in files:
         save_figure(figure, file)
     return files

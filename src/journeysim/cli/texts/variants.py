@@ -7,7 +7,6 @@ from pathlib import Path
 
 from journeysim.answer import VariantComparison
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer
-from journeysim.answer.short.variants import build_variant_answer
 from journeysim.cli.texts.answer import (
     capitalise_lines,
     compute_label_indent,
@@ -57,9 +56,7 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
 
 
 def _format_short_answer(comparison: VariantComparison, width: int) -> str:
-    answer = build_variant_answer(
-        comparison.runs, comparison.write_answer(), agrees=comparison.verdict == "same"
-    )
+    answer = comparison._build_short_answer()
     title = format_title(comparison.name, comparison.description, width)
     commands = [] if comparison.folder is None else capitalise_lines([format_report_hint(comparison.folder)])
     room = MAX_LINES - len(title) - 1 - len(commands)

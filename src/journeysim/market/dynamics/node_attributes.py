@@ -1,11 +1,10 @@
-"""The ids, banks and segments that a user's network file assigns to the people of a market."""
+"""The banks and segments that a user's network file assigns to the people of a market."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
 import numpy as np
-import polars as pl
 
 from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import State
@@ -14,24 +13,6 @@ from journeysim.market.settings import Market
 from journeysim.utils.units import IntArray
 
 NOT_GIVEN = -1
-
-
-def list_person_ids(network: Network) -> pl.Series:
-    """Return the id that identifies each simulated person in the results.
-
-    The id is the person's node id in the social network, or else the person's number. People who are not in
-    the user's network get ids that the network does not use. These are their person numbers if the node ids
-    are person numbers, negative integers for other integer ids, and ``#`` followed by a number for text ids.
-    """
-    nodes, everybody = network.nodes, np.arange(network.people)
-    if nodes is None:
-        return pl.Series(everybody)
-    if isinstance(nodes.ids, tuple):
-        prefix = "#" * (1 + max(len(name) - len(name.lstrip("#")) for name in nodes.ids))
-        return (prefix + pl.Series(everybody).cast(pl.String)).scatter(nodes.person, nodes.ids)
-    if not np.array_equal(nodes.ids, nodes.person):
-        everybody = min(nodes.ids[0], 0) - 1 - everybody
-    return pl.Series(everybody).scatter(nodes.person, nodes.ids)
 
 
 def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:

@@ -39,6 +39,8 @@ def attach_networks(settings: Any, attached: dict[str, bytes], key: str = "") ->
         If the graph or the table cannot be used as a network.
     """
     if key in ("network", _KEY):
+        if isinstance(settings, list):  # the values of a grid
+            return [attach_networks(each, attached, key) for each in settings]
         if _is_graph(settings) or _is_table(settings):
             return _attach({"graph": settings}, attached)
         if isinstance(settings, Mapping) and "graph" in settings:

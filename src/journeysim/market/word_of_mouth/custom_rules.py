@@ -11,7 +11,10 @@ from numpy.typing import ArrayLike, NDArray
 from journeysim.branch import DrawId, OwnRules, RandomStreams
 from journeysim.errors import RuleError
 from journeysim.language import lazy_format
+from journeysim.market.network.graph import Network
+from journeysim.market.network.node_ids import list_person_ids, order_by_person
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
+from journeysim.utils.guesses import HintsAtAttributes
 from journeysim.utils.units import FloatArray, IntArray
 
 T = TypeVar("T")
@@ -19,14 +22,14 @@ _MAX_HOPS = 1000
 
 
 @dataclass(frozen=True)
-class Customers:
+class Customers(HintsAtAttributes):
     """Our customers at the end of a month, as passed to a user-defined churn function.
 
     Arrays have shape (customers,).
 
     Attributes
     ----------
-    person : each customer's number among all people in the market.
+    person : each customer's number among all people in the market, which the tables call ``customer_id``.
     segment : name of the customer's segment.
     tenure_months : whole months with our bank.
     idle_months : months since the last visit, or since joining.
@@ -45,6 +48,17 @@ class Customers:
     hazard_per_year: FloatArray
     horizon_month: int
     luck: RandomStreams = field(repr=False)
+    network: Network | None = field(default=None, repr=False)
+
+    @property
+    def node_id(self) -> NDArray[Any]:
+        """Each customer's id in your network, or else their number."""
+        return self.person if self.network is None else list_person_ids(self.network).to_numpy()[self.person]
+
+    def node_values(self, source: Any, attribute: str | None = None, default: object = None) -> NDArray[Any]:
+        """Return an attribute of each customer's node; see `MarketMonth.node_values`."""
+        network = self.network or Network.without_ties(int(self.person.max()) + 1)
+        return order_by_person(network, source, attribute, default)[self.person]
 
     def uniform(self, stream: str, *, monthly: bool = True) -> FloatArray:
         """Draw a uniform random number in (0, 1) for each customer, identical across what-if options.

@@ -17,8 +17,10 @@ from journeysim.compiled import PersonArray
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
+from journeysim.market.network.node_ids import list_person_ids, order_by_person
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.stories import VisitStories, sample_recipients
+from journeysim.utils.guesses import HintsAtAttributes
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 Integers = NDArray[np.signedinteger[Any]]
@@ -132,11 +134,12 @@ class Exposures:
 
 
 @dataclass(frozen=True)
-class MarketMonth:
+class MarketMonth(HintsAtAttributes):
     """The data that a word-of-mouth model receives for one simulated month.
 
     The data describe the month's stories, visits and people under one what-if option. People are numbered
-    from 0.
+    from 0, as in the tables' ``customer_id``. In your own network, they are numbered by sorted node id (c1,
+    c10, c2), **not in the graph's order**, so build arrays with `node_values`.
 
     Attributes
     ----------
@@ -166,6 +169,22 @@ class MarketMonth:
     trace: bool = False  # whether to record exact senders and hops
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
     talkativeness: FloatArray | None = None
+
+    @property
+    def node_id(self) -> NDArray[Any]:
+        """Each person's id in your network, or else their number; shape (people,)."""
+        return list_person_ids(self.network).to_numpy()
+
+    def node_values(self, source: Any, attribute: str | None = None, default: object = None) -> NDArray[Any]:
+        """Return an attribute of your network's nodes as an array of shape (people,).
+
+        Parameters
+        ----------
+        source : a networkx graph, or a dictionary, pandas Series or DataFrame indexed by node id.
+        attribute : the name of the graph's node attribute, or of the DataFrame's column.
+        default : the value for people without one. Among numbers, None becomes NaN.
+        """
+        return order_by_person(self.network, source, attribute, default)
 
     def uniform(self, stream: str, person: Integers, story: Integers | None = None) -> FloatArray:
         """Draw one uniform random number per person, reproducible across what-if options.

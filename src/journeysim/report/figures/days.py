@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import polars as pl
@@ -454,7 +454,7 @@ _MIN_CUSTOMER_SHARE = 0.002
 """Hours and needs with less than this share of all customers are omitted from backtest plots."""
 
 
-def plot_backtest(verdict: Verdict) -> Figure:
+def plot_backtest(verdict: Verdict, *, ax: AxesLike | None = None) -> Figure:
     """Plot observed and simulated mean waits and abandonment rates, by hour and request type.
 
     Returns
@@ -472,15 +472,15 @@ def plot_backtest(verdict: Verdict) -> Figure:
         measures.append((GAVE_UP, _("abandoned, %"), 100.0))
     by_hour, by_need = ([sums.sum(axis=axis) for sums in (test.observed, test.simulated)] for axis in (3, 2))
     many_needs = len(test.needs) > 1
-    with open_figure(translate_lazy(verdict.sentence), 2.3 * len(measures)) as figure:
-        grid = figure.subplots(
-            len(measures),
-            1 + many_needs,
-            squeeze=False,
-            sharey="row",
-            sharex="col",
-            width_ratios=[3, 1.2][: 1 + many_needs],
-        )
+    with open_figure(translate_lazy(verdict.sentence), 2.3 * len(measures), ax) as figure:
+        rows, columns = len(measures), 1 + many_needs
+        if ax is None:
+            grid = figure.subplots(
+                rows, columns, squeeze=False, sharey="row", sharex="col", width_ratios=[3, 1.2][:columns]
+            )
+        else:
+            panels = create_panels(figure, rows * columns, columns, share_x=False, share_y=False)
+            grid = np.array(panels).reshape(rows, columns)
         for row, (measure, title, factor) in zip(grid, measures, strict=True):
             shown = _draw_backtest_panel(row[0], measure, factor, *by_hour)
             erlang = factor * by_row(test.erlang.sum(axis=1), measure)
@@ -500,18 +500,18 @@ def plot_backtest(verdict: Verdict) -> Figure:
     return figure
 
 
-def plot_case_backtest(verdict: CaseVerdict) -> Figure:
+def plot_case_backtest(verdict: CaseVerdict, *, ax: AxesLike | None = None) -> Figure:
     """Plot how often each activity occurs per case (such as a loan), observed against simulated."""
     test = verdict.test
     first = len(verdict.names) - len(test.activities)
     observed, simulated = (sums[:, :, first:] for sums in (test.observed, test.simulated))
-    with open_figure(translate_lazy(verdict.sentence), 2.8) as figure:
-        axes = figure.subplots(squeeze=False)[0][0]
+    with open_figure(translate_lazy(verdict.sentence), 2.8, ax) as figure:
+        (axes,) = create_panels(figure, 1)
         shown = _draw_backtest_panel(axes, 1, 1.0, observed, simulated, line="none")
         axes.set_xticks(shown, [wrap_label(test.activities[row], 14, lines=3) for row in shown])
         axes.set(ylim=(0, None), ylabel=_("times per case"))
         axes.tick_params(labelsize=9)
-        handles = [*axes.containers[:1], *axes.lines[-1:]]
+        handles: list[Any] = [*axes.containers[:1], *axes.lines[-1:]]
         add_legend_below(figure, handles, [_("observed, 95% confidence interval"), _("simulated")])
     return figure
 

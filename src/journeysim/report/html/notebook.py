@@ -36,6 +36,7 @@ from journeysim.answer.tables.details import (
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, join_sentences, translate_name, use_language
+from journeysim.language.python_terms import name_arguments
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure
 from journeysim.scenario import Scenario
@@ -125,16 +126,28 @@ def _render_run(run: Run) -> str:
 def _render_variant_comparison(comparison: VariantComparison) -> str:
     """Render a comparison of model variants as HTML.
 
-    A statement of whether the best option differs precedes the table of all variants.
+    The short answer precedes the table of all variants.
     """
     table = comparison.format_table()
     rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
-    return _render_block(
-        _render_title(comparison.name),
-        _render_paragraph(comparison.write_answer()),
+    details = (
         _render_table(table.caption, ("variant", "option", *table.head[1:]), rows, text_columns=2),
         *map(_render_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
     )
+    if len(comparison.scenario.options) == 1:
+        return _render_block(
+            _render_title(comparison.name), _render_paragraph(comparison.write_answer()), *details
+        )
+    with use_language(comparison.scenario.spoken()):
+        answer = comparison._build_short_answer()
+        short = answer.tabulate(answer.shown)
+        return _render_block(
+            _render_title(translate_name(comparison.name)),
+            _render_paragraph(join_sentences(answer.verdict)),
+            _render_table("", short.head, short.rows, text_columns=2),
+            *map(_render_paragraph, (*answer.notes, *short.notes)),
+            f"<details><summary>{escape(_('Details'))}</summary>{''.join(details)}</details>",
+        )
 
 
 def _render_details(run: Run) -> list[str]:
@@ -265,7 +278,7 @@ def _render_title(text: str) -> str:
 
 
 def _render_paragraph(text: str) -> str:
-    return f"<p>{escape(text)}</p>" if text else ""
+    return f"<p>{escape(name_arguments(text))}</p>" if text else ""
 
 
 def _render_warnings(problems: Sequence[object]) -> str:

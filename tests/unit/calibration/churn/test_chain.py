@@ -50,7 +50,7 @@ def test_the_fit_holds_the_interval_its_source_and_todays_tenures(bank, fit):
         date(2025, 6, 28) - bank.customers.filter(pl.col("left").is_null())["joined"]
     ).dt.total_days() / 30.44
     assert np.median(fit.scenario["market"]["tenures"]) == pytest.approx(months.median(), abs=1.5)
-    assert "add --map" in repr(fit)
+    assert "add map=" in repr(fit)
 
 
 @pytest.mark.slow
@@ -74,7 +74,7 @@ def test_branches_have_queues_of_their_own(bank):
 
 def test_the_hint_about_an_unknown_id_column_works(bank, fit):
     log = bank.tickets.rename({"customer_id": "who"})
-    with pytest.raises(InputError, match="--column customer=NAME"):
+    with pytest.raises(InputError, match=r'columns={"customer": "NAME"}'):
         fit_churn(bank.customers, tickets=log)
     assert fit_churn(bank.customers, tickets=log, columns={"customer": "who"}).parameters == fit.parameters
 
@@ -128,7 +128,7 @@ def test_the_saved_scenario_reproduces_the_survey(bank, branch, tmp_path):
 
 
 def test_the_figure_needs_a_map(fit):
-    with pytest.raises(InputError, match="add --map"):
+    with pytest.raises(InputError, match="add map="):
         report.churn_and_satisfaction_by_wait(fit)
 
 

@@ -103,7 +103,7 @@ def test_a_named_id_joins_rows_whatever_its_values():
 
 def test_contracts_without_a_customer_get_advice_that_helps():
     contracts = make_contracts().select("who", "start", CLOSED)
-    assert "--column id=NAME" in str(fit_churn(contracts))
+    assert 'columns={"id": "NAME"}' in str(fit_churn(contracts))
     fit = fit_churn(contracts, columns={"id": "who"})
     assert fit.recorded_churn < 0.15
     assert fit.parameters["churn.annual_rate"] == pytest.approx(fit.recorded_churn, rel=0.1)

@@ -175,7 +175,7 @@ def test_inconsistent_counts_are_reported(tmp_path: Path) -> None:
     ("text", "said"),
     [
         ("month,start,end\nsoon,100,90\n", "row 2: a month is required"),
-        ("month,start,end\n01/02/2026,100,90\n", "ambiguous.*--date-order dmy"),
+        ("month,start,end\n01/02/2026,100,90\n", 'ambiguous.*date_order="dmy"'),
         ("month,start,closed\n2026-01,many,9\n", "row 2: a number is required"),
         ("name,age\nAnna,12\n", "not one of customers, cohorts or totals by period"),
         ("month,start,closed\n2026-01,100,9\n2026-01,100,9\n", "row 3: the same period appears twice"),

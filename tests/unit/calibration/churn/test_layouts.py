@@ -282,13 +282,13 @@ def test_layout_gives_the_true_churn(tmp_path, layout, suffix):
         (
             people("tenure_days,status", lambda n, a, b: [days(a, b), int(not b)]),
             "which value",
-            "--column active",
+            'columns={"active"',
             {"columns": {"active": "Status"}},
         ),
         (
             people("A,B", lambda n, a, b: [a, b]),
             "not one of",
-            "--column left",
+            'columns={"left"',
             {"columns": {"joined": "A", "left": "B"}},
         ),
         (
@@ -296,19 +296,19 @@ def test_layout_gives_the_true_churn(tmp_path, layout, suffix):
                 "Cohort,Size", cell=lambda age: lost(age) + 3 * (-1) ** age, ages=range(1, 7), size=[9000]
             ),
             "cannot grow",
-            "--measure lost",
+            'measure="lost"',
             {"measure": "lost"},
         ),
         (
             [["month", "customers"], *enumerate([9000, 8820, 8821, 8471])],
             "cannot grow",
-            "--measure remaining",
+            'measure="remaining"',
             {"measure": "remaining"},
         ),
         (
             [["month", "start", "closed"], ["01/02/2025", 9000, 180]],
             "day first",
-            "--date-order",
+            "date_order=",
             {"date_order": "dmy"},
         ),
     ],

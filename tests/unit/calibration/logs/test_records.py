@@ -180,7 +180,7 @@ def test_log_can_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
         assert read_log(log).tickets.equals(clean)
     assert read_log(mixed).tickets["server"].to_list() == ["1", *clean["server"][1:]]
     assert read_log(frame).reading[0] == "DataFrame: 40 rows"
-    assert "--branch: no column seems to hold the branch" in error_message(frame, place="North")
+    assert "place: no column seems to hold the branch" in error_message(frame, place="North")
 
 
 def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame) -> None:
@@ -268,7 +268,7 @@ def test_column_names_are_recognised_in_other_languages_or_assigned(
     odd = write(tmp_path / "odd.csv", [row[:4] for row in make_tickets()], head=["a", "b", "c", "d"])
     message = error_message([odd])
     assert "no column seems to hold the arrival time, found columns a, b, c" in message
-    assert "the values suggest --column arrived=c --column ended=d" in message
+    assert 'the values suggest columns={"arrived": "c", "ended": "d"}' in message
     odd = write(tmp_path / "odd.csv", make_tickets(), head=["a", "b", "c", "d", "e", "f"])
     named = dict(zip(("id", "need", "arrived", "started", "ended", "server"), "abcdef", strict=True))
     assert read_log([odd], columns=named).tickets.equals(clean)
@@ -279,7 +279,7 @@ def test_ambiguous_date_order_is_never_guessed(tmp_path: Path, clean: pl.DataFra
     log = write(tmp_path / "log.csv", make_tickets(), "%d/%m/%Y %H:%M:%S")
     message = error_message([log])
     assert "arrived: the order of day and month is ambiguous, found 01/03/2027 09:00:58" in message
-    assert "add --date-order dmy if" in message
+    assert 'add date_order="dmy" if' in message
     assert read_log([log], date_order="dmy").tickets.equals(clean)
     assert "found Mon 01/03/2027" in error_message(
         [write(tmp_path / "days.csv", make_tickets(), "%a %d/%m/%Y %H:%M:%S")]
@@ -307,7 +307,7 @@ def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.
     for row in rows:
         row[2:5] = [str(int(moment.strftime("%H%M"))) for moment in row[2:5]]
     log = write(tmp_path / "log.csv", rows, head=[*HEAD, "day"])
-    assert "--date-order dmy" in error_message([log])
+    assert 'date_order="dmy"' in error_message([log])
     read = read_log([log], date_order="dmy")
     assert read.tickets["arrived"].equals(clean["arrived"].dt.truncate("1m"))
     assert rules(read) == {"times recorded in whole minutes": 40}
@@ -419,7 +419,7 @@ def test_branches_in_one_file_are_never_merged(tmp_path: Path, clean: pl.DataFra
     rows = [[*row, place] for place in ("North", "South") for row in make_tickets()]
     path = write(tmp_path / "log.csv", rows, head=[*HEAD, head])
     assert (
-        "--branch: the records cover several branches, so choose one, hint: one of North, South"
+        "place: the records cover several branches, so choose one, hint: one of North, South"
         in error_message([path])
     )
     assert "there is no such branch in the records, found East" in error_message([path], place="East")
@@ -430,7 +430,7 @@ def test_selecting_a_branch_requires_a_branch_column(tmp_path: Path) -> None:
     message = error_message([write(tmp_path / "log.csv", make_tickets())], place="North")
     assert (
         "no column seems to hold the branch, found North, hint: "
-        "if a column has the branch, add --column place=NAME" in message
+        'if a column has the branch, add columns={"place": "NAME"}' in message
     )
 
 
@@ -703,7 +703,7 @@ def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
     unnamed = write(tmp_path / "unnamed.csv", [row[:4] for row in make_tickets()], head=list("abcd"))
     missing = tmp_path / "none.csv"
     message = error_message([open_dates, missing, good, unnamed, notes], zone="Mars")
-    wrong = [missing, notes, "--timezone", open_dates, unnamed]
+    wrong = [missing, notes, "zone", open_dates, unnamed]
     assert [line.split(":")[0] for line in message.splitlines()] == list(map(str, wrong))
 
 

@@ -382,7 +382,7 @@ def test_errors_quote_setting(city: Journey) -> None:
     with pytest.raises(InputError) as caught:
         build_journey(apply_patches(city.document, [parse_setting("staff.tellers.cost_per_hour=-5")]))
     assert str(caught.value).startswith(
-        "--set staff.tellers.cost_per_hour=-5: staff.tellers.cost_per_hour: a number of 0 or more"
+        "staff.tellers.cost_per_hour=-5: staff.tellers.cost_per_hour: a number of 0 or more"
     )
 
 

@@ -243,7 +243,7 @@ def test_errors_give_their_location_in_the_scenario(folder: Path, text: str, exp
 def test_error_names_the_command_line_setting(folder: Path) -> None:
     with pytest.raises(
         InputError,
-        match=r"--set behaviour\.word_of_mouth\.told_bad=x: behaviour\.word_of_mouth\.told_bad: a num",
+        match=r"behaviour\.word_of_mouth\.told_bad=x: behaviour\.word_of_mouth\.told_bad: a num",
     ):
         load_scenario(folder / "map.yaml", changes=["behaviour.word_of_mouth.told_bad=x"])
 

@@ -44,13 +44,14 @@ _STAFF_EFFECT_THRESHOLD = 0.1
 """The relative day-to-day variation in the wait above which it matters who is on duty."""
 
 
-def format_fit(maps: FittedMaps) -> str:
+def format_fit(maps: FittedMaps, name: str = "", next_step: str = "") -> str:
     """Format the summary that is printed after a journey map is fitted to a branch's records.
 
-    It covers the trust level, data quality, findings, assumptions and next step.
+    It covers the trust level, data quality, findings, assumptions and next step. By default, the map is
+    named by its path, and the next step is a command.
     """
     lines = [
-        *wrap_text(translate_lazy(_describe_source_data(maps)), "  "),
+        *wrap_text(translate_lazy(_describe_source_data(maps, name or str(maps.path))), "  "),
         *_format_section(_("How far to trust the map"), _describe_trust(maps)),
         *_format_section(_("What changed"), _describe_changes(maps)),
         *_format_section(_("Changes to your map"), _describe_refit(maps.renewal, maps.before)),
@@ -61,7 +62,7 @@ def format_fit(maps: FittedMaps) -> str:
         *_format_ratings(maps.ratings),
         *_format_section(_("Assumptions made"), _describe_assumptions(maps)),
         "",
-        f"{_('Next')}  {format_command('run', maps.path)}",
+        f"{_('Next')}  {next_step or format_command('run', maps.path)}",
     ]
     return "\n".join(lines)
 
@@ -104,11 +105,11 @@ def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
     return lines
 
 
-def _describe_source_data(maps: FittedMaps) -> str:
+def _describe_source_data(maps: FittedMaps, name: str) -> str:
     fit = maps.fit
     return lazy_format(
         "{} is a map of your branch, fitted to {:,} customers on {} typical days, {}.",
-        maps.path,
+        name,
         fit.customers,
         len(fit.dates),
         format_date_range(fit.dates[0], fit.dates[-1]),

@@ -5,12 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from journeysim.answer import amount, format_currency, format_signed
-from journeysim.cli.texts.answer import compute_label_indent
 from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.review.summary import describe_limitations, describe_trust_levels
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
-from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.text_tables import (
+    COLUMN_GAP,
+    DataTable,
+    format_labelled,
+    measure_display_width,
+    wrap_text,
+)
 from journeysim.utils.units import format_duration
 
 
@@ -138,7 +143,7 @@ def _format_page(
         _("Recommendation"),
         {_("Based on"): trust, _("What changed"): changed, _("Left out"): omitted},
     )
-    indent = compute_label_indent(label, *parts)
+    indent = max(map(measure_display_width, [label, *parts])) + COLUMN_GAP
     return "\n".join(
         [
             *wrap_text(ranking.question, ""),

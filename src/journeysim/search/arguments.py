@@ -1,0 +1,37 @@
+"""The arguments that all searches take in Python."""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from journeysim.errors import InputWarning
+from journeysim.journey import Journey
+from journeysim.running import Execution
+from journeysim.scenario import Scenario
+from journeysim.scenario.python_values import Changes
+from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING
+
+
+def prepare_search(
+    scenario: Scenario | Journey | str | Path, changes: Changes, execution: Execution, **settings: Any
+) -> tuple[Scenario, Execution]:
+    """Load a scenario with its changes, and put the settings that are not None into the execution."""
+    given: dict[str, Any] = {
+        key: (Path if key == "out" else int)(value) for key, value in settings.items() if value is not None
+    }
+    loaded = execution.prepared(scenario, with_variants=True)
+    loaded = loaded.patched(changes) if changes else loaded
+    if loaded.variants:
+        warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=4)
+    return replace(loaded, variants=()), replace(execution, **given)
+
+
+def list_settings(given: object) -> list[Any]:
+    """Return what a repeatable flag would get, given one value, several, or values or ranges by name."""
+    if isinstance(given, Mapping):
+        return [f"{name}={'..'.join(map(str, list_settings(value)))}" for name, value in given.items()]
+    return [*given] if isinstance(given, Iterable) and not isinstance(given, str) else [given]
