@@ -46,7 +46,7 @@ def find_worst_point(run):
     worst = slide.figures.worst
     assert build_drawing_content(run.scenario.baseline_option.journey, run).worst == worst
     part = slide.figures.tallies[0].parts[worst]
-    return worst, (part.low_score, part.score.value)
+    return worst, part.score.value
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -81,7 +81,7 @@ def test_wait_that_began_before_the_run_is_judged_across_the_back_office():
         | {"outcomes": {"done": {"kind": "success"}}}
     )
     run = journeysim.run(journey, days=12, replications=1, jobs=1, steps=True, rules=OwnRules())
-    assert find_worst_point(run) == (Part("delay", "tell"), pytest.approx((-1, -1), abs=0.1))
+    assert find_worst_point(run) == (Part("delay", "tell"), pytest.approx(-1, abs=0.1))
 
 
 @pytest.mark.parametrize("results", [22, 23])

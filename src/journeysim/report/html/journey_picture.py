@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from journeysim.answer import Run, recommend_option
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, translate_name
-from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
@@ -78,8 +77,8 @@ def _build_content(run: Run) -> SlideContent | None:
 def _tabulate_steps(content: SlideContent) -> DataTable:
     rows = tuple(
         (
-            capitalise(name_part(column.parts[0])) if column.kind in ("queue", "delay") else column.title,
-            str(cell.duration_min),
+            capitalise(column.name) if column.is_wait else column.title,
+            " + ".join(str(each) for each in (cell.duration_min, cell.queue_min) if each),
             str(cell.dissatisfied),
             _(", ").join(f"{each.share} {each.label}" for each in cell.exits) or "–",
         )

@@ -32,7 +32,7 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
-from journeysim.utils.tones import BAD_COLOUR, GOOD_COLOUR
+from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR, Tone
 from journeysim.utils.units import FloatArray
 
 STEP_COLOUR, WAITING_COLOUR, OPEN_COLOUR, FINISHED_COLOUR = GOOD_COLOUR, "#86B0D8", "#BCD5EC", "#DDE6EE"
@@ -64,12 +64,13 @@ def lay_out_band(
     lane = Box(boxes[0].x, y, boxes[-1].right - boxes[0].x, lane_height)
     exits, y = _lay_out_exits(content, band, boxes, lane.bottom)
     flow, blocks = lay_out_flow(content, band, boxes, lane)
+    bars = _build_time_bars(content, band, boxes, lane.y - 0.02)
     arrows: list[Shape] = []
     labels = [*_label_rows(top, lane)]
     for column, cell, box, block in zip(content.columns, band.cells, boxes, blocks, strict=True):
         arrows += _build_exit_arrows(cell, box, lane, _ARROW_LENGTHS[len(content.bands) - 1])
         labels += _label_block(column, cell, block, lane, _measure_step_width(content, boxes))
-    return [*arrows, *flow, *labels, *times, *exits, *lay_out_work(band, boxes, y)[0]]
+    return [*arrows, *flow, *bars, *labels, *times, *exits, *lay_out_work(band, boxes, y)[0]]
 
 
 def lay_out_flow(
@@ -166,7 +167,7 @@ def _build_exit_arrows(cell: Cell, box: Box, lane: Box, length: float) -> Iterat
 
 def _label_block(column: Column, cell: Cell, block: Box, lane: Box, step_width: float) -> Iterator[Shape]:
     """Yield the number of customers in a column, inside its block if there is room."""
-    if column.kind in ("queue", "delay") and not cell.is_partial:
+    if column.is_wait and not cell.is_partial:
         return
     text = cell.reached.text
     size = min(14.0, 14 * (step_width - 0.04) / measure_text("100", Font(14, bold=True)))
@@ -231,14 +232,29 @@ def lay_out_times(
                 TextRole.STRONG if is_main[number] else TextRole.FAINT,
             )
             block = room.place(_format_time(column, cell), font, y, ink)
-            shapes += highlight(block, cell.duration_min.judge())
+            shapes += highlight(block, _judge_time(cell))
             bottom = max(bottom, block.box.bottom)
     return shapes, bottom + 0.03
 
 
 def _format_time(column: Column, cell: Cell) -> str:
     template = _("{time}, rising") if cell.is_rising else _("in {time}") if column.kind == "end" else "{time}"
-    return mark_change(template.format(time=cell.duration_min.text), cell.duration_min.judge())
+    text = mark_change(template.format(time=cell.duration_min.text), cell.duration_min.judge())
+    return f"{text} + {mark_change(cell.queue_min.text, cell.queue_min.judge())}" if cell.queue_min else text
+
+
+def _judge_time(cell: Cell) -> Tone | None:
+    return cell.duration_min.judge() or (cell.queue_min.judge() if cell.queue_min else None)
+
+
+def _build_time_bars(content: SlideContent, band: Band, boxes: Sequence[Box], y: float) -> Iterator[Outline]:
+    """Yield a bar above each wait, on one linear scale for all waits and options."""
+    colour = BASELINE_COLOUR if band is content.bands[0] else OPTION_COLOUR
+    waits = [n for n, each in enumerate(content.columns) if each.is_wait]
+    minutes_per_inch = max((content.longest_min[n] / (boxes[n].width - 0.08) for n in waits), default=0.0)
+    for n in waits:
+        if (minutes := band.cells[n].duration_min.value) > 0:
+            yield outline_box(Box(boxes[n].x + 0.04, y, minutes / minutes_per_inch, 0.06), colour)
 
 
 def _lay_out_exits(
@@ -253,7 +269,6 @@ def _lay_out_exits(
     inline = choose_font(
         [_format_exit(each) for its in exits for each in its], widths, Font(11, bold=True), 1
     )
-    inline = inline if inline and inline.size >= 9 else None
     font = choose_font([each.label for its in exits for each in its], widths, Font(9), 1) or _SMALL
     shapes: list[Shape] = []
     first, bottom = top + _ARROW_LENGTHS[len(content.bands) - 1] + 0.02, top + 0.06

@@ -9,7 +9,6 @@ from itertools import accumulate, groupby
 import numpy as np
 
 from journeysim.language import _
-from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.shapes import (
     Align,
     Box,
@@ -36,7 +35,8 @@ from journeysim.report.drawing.slide.labels import (
 )
 
 WAIT_COLOUR, _WORST_COLOUR, _FOCUS_COLOUR, _STAGE_COLOUR = "#F5F3EC", "#FCECE7", "#ECEFF3", "#33475B"
-CAPTION_HEIGHT = 0.19
+_CAPTION_HEIGHT, _MAX_NAMED_COLUMNS = 0.19, 12
+"""With more columns, waits have a one-word caption, and leave their heading to the step beside them."""
 _MIN_WIDTHS = {"step": 0.42, "end": 0.5, "back": 0.6, "queue": 0.44, "delay": 0.4}
 _SMALL_BOLD = Font(MIN_FONT_SIZE, bold=True)
 _TIP = 0.09
@@ -51,8 +51,20 @@ def _group_stages(columns: Sequence[Column]) -> list[tuple[str, list[int]]]:
     return [(stage, [*numbers]) for stage, numbers in groups]
 
 
-def _has_name(column: Column) -> bool:
-    return column.kind not in ("queue", "delay")
+def measure_captions(content: SlideContent) -> float:
+    """Return the height of the captions of waits, which is 0 if they have headings instead."""
+    return _CAPTION_HEIGHT * (len(content.columns) > _MAX_NAMED_COLUMNS)
+
+
+def _name_columns(content: SlideContent) -> list[Column]:
+    """Return the columns with their headings as titles, which are empty where a caption must do."""
+    waiting = _("Waiting for “{step}”")
+    texts = {"queue": _("Queue for “{step}”"), "delay": waiting, "back": waiting}
+    texts = {"queue": "", "delay": ""} if measure_captions(content) else texts
+    return [
+        replace(each, title=texts.get(each.kind, "{step}").format(step=each.title))
+        for each in content.columns
+    ]
 
 
 def _measure_two_lines(text: str, font: Font) -> float:
@@ -62,30 +74,29 @@ def _measure_two_lines(text: str, font: Font) -> float:
 
 def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[Box, ...]:
     """Return the horizontal extent of each column. Each gets what its texts need, and a part of the rest."""
-    columns = content.columns
+    columns = _name_columns(content)
     widths = np.array([_MIN_WIDTHS[each.kind] for each in columns])
     for number, column in enumerate(columns):
-        if _has_name(column):
+        if column.title:
             # A name can spread over half of each wait beside it.
-            beside = [each for each in columns[max(number - 1, 0) : number + 2] if not _has_name(each)]
+            beside = [each for each in columns[max(number - 1, 0) : number + 2] if not each.title]
             titles = [column.title, *(title for title, _detail in content.bands[0].cells[number].work)]
             need = max(measure_longest_word(title, Font(9, bold=True)) for title in titles)
-            need = max(need, min(measure_text(column.title, _SMALL_BOLD) / 2, 0.9)) + GAP
+            need = max(need, min(measure_text(column.title, _SMALL_BOLD) / (2 + column.is_wait), 0.9)) + GAP
             widths[number] = max(widths[number], min(need, 1.3) - 0.2 * len(beside))
         labels = [each.label for band in content.bands for each in band.cells[number].exits]
         need = max((_measure_two_lines(label, Font(MIN_FONT_SIZE)) + GAP for label in labels), default=0.0)
-        widths[number] = max(widths[number], min(need, 0.9)) + 0.15 * (number == content.focus)
-    for stage, numbers in _group_stages(columns):
+        widths[number] = max(widths[number], min(need, 0.9))
+    for stage, numbers in _group_stages(content.columns):
         need = min(measure_longest_word(stage, _SMALL_BOLD), 1.2) + 2 * _TIP
         widths[numbers] *= max(1.0, need / widths[numbers].sum())
-    if (rest := right - left - widths.sum()) > 0:
-        shares = np.array(
-            [
-                2.0 if n == content.focus else 0.6 if each.kind == "end" else 1.0
-                for n, each in enumerate(columns)
-            ]
-        )
-        widths += rest * shares / shares.sum()
+    # A longer wait is always wider.
+    minutes = content.longest_min * [each.kind != "end" for each in columns]
+    waits = [number for number in minutes.argsort() if columns[number].is_wait]
+    widths[waits] = np.maximum.accumulate(widths[waits])
+    shares = np.ones(len(columns))
+    shares[waits] = 7 * minutes[waits] / (minutes.max() or 1.0) + 1
+    widths += max(right - left - widths.sum(), 0.3) * shares / shares.sum()
     scaled: list[float] = (widths * (right - left) / widths.sum()).tolist()
     return tuple(
         Box(x, 0.0, width, 0.0) for x, width in zip(accumulate(scaled, initial=left), scaled, strict=False)
@@ -95,7 +106,7 @@ def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[B
 def lay_out_headings(content: SlideContent, boxes: Sequence[Box], top: float) -> tuple[list[Shape], float]:
     """Return the arrows of the stages and the names of the steps, and their bottom edge."""
     shapes, top = _lay_out_stages(content.columns, boxes, top)
-    named = [(column, box) for column, box in zip(content.columns, boxes, strict=True) if _has_name(column)]
+    named = [(column, box) for column, box in zip(_name_columns(content), boxes, strict=True) if column.title]
     # Names that do not fit side by side alternate between two rows.
     for rows in (1, 2):
         parts = [named[row::rows] for row in range(rows)]
@@ -160,14 +171,12 @@ def _lay_out_stages(columns: Sequence[Column], boxes: Sequence[Box], top: float)
 
 
 def shade_waits(content: SlideContent, boxes: Sequence[Box], top: float, bottom: float) -> Iterator[Shape]:
-    """Yield a stripe for each wait, with a caption in its top `CAPTION_HEIGHT` inches."""
+    """Yield a stripe for each wait, with any caption at its top."""
     for column, box in zip(content.columns, boxes, strict=True):
         if column.is_wait or column.is_worst or column.is_focus:
             colour = _FOCUS_COLOUR if column.is_focus else _WORST_COLOUR if column.is_worst else WAIT_COLOUR
             yield outline_box(Box(box.x + 0.01, top, box.width - 0.02, bottom - top), colour, radius=0.05)
-        if column.is_wait:
+        if column.is_wait and measure_captions(content):
             caption = _("queue") if column.kind == "queue" else _("wait")
-            if not _has_name(column) and measure_text(name_part(column.parts[0]), Font(9)) < box.width - GAP:
-                caption = name_part(column.parts[0])
             font = Font(min(9.0, 9 * (box.width - 0.03) / measure_text(caption, Font(9))))
-            yield centre_text(caption, font, (box.middle, top + CAPTION_HEIGHT / 2 + 0.01), TextRole.FAINT)
+            yield centre_text(caption, font, (box.middle, top + _CAPTION_HEIGHT / 2 + 0.01), TextRole.FAINT)
