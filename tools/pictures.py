@@ -128,7 +128,7 @@ def draw_animations() -> None:
             height = page.locator("nav").evaluate("nav => nav.offsetTop")  # a film has no controls
             frames = []
             for number in range(FRAMES):
-                page.evaluate("time => journeysim.seek(time)", length * (0.5 + number * FRAME_S / seconds))
+                page.evaluate("t => journeysim.seek(t, true)", length * (0.5 + number * FRAME_S / seconds))
                 frames.append(page.screenshot(clip={"x": 0, "y": 0, "width": 1280, "height": height}))
             path = PICTURES / f"journey{suffix}.gif"
             first, *others = reduce_colours(frames)

@@ -16,6 +16,7 @@ from journeysim.animation.people import (
     build_record,
     choose_featured,
     count_exits,
+    list_other_waits,
     number_customers,
     pack_people,
 )
@@ -140,19 +141,16 @@ def check_names(scenario: Scenario, option: str | None, need: str | None) -> Non
 
 def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     """Return the data that ``player.js`` needs to animate a slide, in the current language."""
-    tallies = content.figures.tallies
-    sample = choose_sample(_build_records(run.scenario, content), _list_averages(content))
+    tallies, averages = content.figures.tallies, _list_averages(content)
+    sample = choose_sample(_build_records(run.scenario, content), averages)
     if sample is None:
         problem = "no simulated period agrees with all the clear averages, so an animation would mislead"
         raise InputError.at(run.scenario.name, problem, hint="simulate more days, or use journeysim draw")
     cases = pl.concat(each.cases for each in sample.records)
     origin, end = _find_span(sample, cases)
     causes: list[str] = cases["cause"].drop_nulls().unique().sort().to_list()
-    customers, is_main = number_customers(sample.records), pl.col("column").is_in([find_main_wait(content)])
-    waited_min = max(float(each.stays.filter(is_main)["minutes"].sum()) for each in sample.records)
-    scene = lay_out_scene(
-        content, timedelta(minutes=waited_min) / (end - origin), count_exits(content, sample.records)
-    )
+    customers = number_customers(sample.records)
+    scene = lay_out_scene(content, count_exits(content, sample.records))
     shown = _describe_sample(run, sample)
     return scene | {
         "context": " · ".join(filter(None, [content.context, content.money])),
@@ -167,11 +165,12 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
         "seconds": min(_MAX_PLAYBACK_S, sample.days * _MAX_DAY_S if sample.is_long else math.inf),
         "thresholds": [round(100 * each) for each in (SATISFIED_THRESHOLD, PROMOTER_THRESHOLD)],
         "endings": [_describe_ending(content, cause) for cause in causes],
-        "featured": choose_featured(sample.records, customers),
+        "featured": choose_featured(sample.records, customers, averages),
         "bands": [
             geometry
-            | {"title": band.title, "averages": _describe_averages(band)}
+            | {"title": band.title, "averages": _describe_averages(band, find_main_wait(content))}
             | {"people": pack_people(record, customers, causes, origin)}
+            | {"others": list_other_waits(content, tally, sample, origin)}
             | {"staff": [*iter_staff(run.scenario, content, tally, sample, customers, origin)]}
             for band, geometry, record, tally in zip(
                 content.bands, scene["bands"], sample.records, tallies, strict=True
@@ -214,18 +213,19 @@ def _find_span(sample: Sample, cases: pl.DataFrame) -> tuple[datetime, datetime]
     return cast(datetime, first), cast(datetime, last) + timedelta(minutes=30)
 
 
-def _describe_averages(band: Band) -> dict[str, dict[str, Any]]:
-    """Return the average of each running total, with the tone of a clear change."""
+def _describe_averages(band: Band, wait: int | None) -> dict[str, dict[str, Any]]:
+    """Return the average of each running total and of the main wait, with the tone of a clear change."""
     totals = {key: band.totals[name] for key, name in _TOTALS.items()}
     bad = totals["bad"]
     totals["good"] = replace(
         bad, value=1 - bad.value, before=1 - bad.before, text=format_per_hundred(1 - bad.value)
     )
+    totals |= {} if wait is None else {"wait": band.cells[wait].duration_min}
     tones = {tone: name for name, tone in TONES.items()}
     return {
         key: {
             "value": 0 if math.isnan(each.value) else each.value,
-            "text": each.text if math.isnan(each.value) else f"{each.text}%",
+            "text": each.text if key == "wait" or math.isnan(each.value) else f"{each.text}%",
             "tone": tones[tone] if (tone := each.judge(more_is_better=key in ("finished", "good"))) else "",
         }
         for key, each in totals.items()

@@ -24,6 +24,13 @@ _SHARES_OF_PERIOD = (1, 0.8, 0.6, 0.4, 0.25)
 """The lengths to try for a long journey's period, until one agrees with the averages."""
 _MISFIT_OF_UNKNOWN = 9.0
 """A figure that a period lacks counts like one that is 3 standard deviations off."""
+CASE_FIGURES = {
+    "finished": pl.col("kind") == "finished",
+    "gave_up": pl.col("kind") == "gave_up",
+    "bad": pl.col("case_score") < SATISFIED_THRESHOLD,
+    "duration": pl.when(kind="finished").then("minutes"),
+}
+"""What one case contributes to each average that is not the time of a column."""
 
 
 @dataclass(frozen=True)
@@ -118,14 +125,11 @@ def _choose_period(records: Sequence[Record], averages: Mapping[str, Average]) -
 
 def _accumulate(record: Record, figures: Sequence[str], first: date, shape: tuple[int, int]) -> FloatArray:
     """Return the running sum and count of each figure's observations, by replication and day."""
-    observed = {name: pl.col("kind") == name for name in ("finished", "gave_up")}
-    observed["bad"] = pl.col("case_score") < SATISFIED_THRESHOLD
-    observed["duration"] = pl.when(kind="finished").then("minutes")
     day = (pl.col("end").dt.date() - first).dt.total_days()
     totals = np.zeros((2, len(figures), shape[0], shape[1] + 1))
     for number, figure in enumerate(figures):
-        table = record.cases if figure in observed else record.stays.filter(column=int(figure))
-        rows = table.select("replication", day, observed.get(figure, pl.col("minutes")).cast(pl.Float64))
+        table = record.cases if figure in CASE_FIGURES else record.stays.filter(column=int(figure))
+        rows = table.select("replication", day, CASE_FIGURES.get(figure, pl.col("minutes")).cast(pl.Float64))
         replication, days, values = rows.drop_nulls().filter(pl.col("end").is_between(0, shape[1] - 1))
         for total, amounts in zip(totals[:, number], (values.to_numpy(), np.ones(len(values))), strict=True):
             np.add.at(total, (replication.to_numpy(), days.to_numpy() + 1), amounts)

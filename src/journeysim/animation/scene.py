@@ -11,7 +11,6 @@ import numpy as np
 
 from journeysim.language import _
 from journeysim.report.drawing.curve import Mood, build_face
-from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
     Align,
@@ -36,15 +35,14 @@ from journeysim.report.drawing.slide.band import (
     lay_out_times,
     lay_out_work,
 )
-from journeysim.report.drawing.slide.columns import CAPTION_HEIGHT
+from journeysim.report.drawing.slide.columns import measure_captions
 from journeysim.report.drawing.slide.labels import GAP
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
 """The picture in inches, which leaves room on a slide for the headline, the totals and the controls."""
-_COLUMN_WIDTHS = 0.5, 1.1
-"""The mean width of a column below which the picture grows, and above which a crowded wait gets the rest."""
-_WIDTH_PER_CUSTOMER = 0.04
+_COLUMN_WIDTH = 0.5
+"""The mean width of a column below which the picture grows."""
 _TITLE_HEIGHT, _EXITS_HEIGHT, _LANE_HEIGHTS = 0.34, 0.33, (0.8, 3.6)
 _TINTS = {
     STEP_COLOUR: "#A9C6E3",
@@ -78,15 +76,12 @@ def find_main_wait(content: SlideContent) -> int | None:
     return content.focus if content.focus in minutes else max(minutes, key=minutes.__getitem__, default=None)
 
 
-def lay_out_scene(content: SlideContent, crowd: float, exits: Sequence[ExitCounter]) -> dict[str, Any]:
-    """Return the picture and the faces as SVG, with the geometry of the columns and bands.
-
-    ``crowd`` is the mean number of customers in the main wait.
-    """
+def lay_out_scene(content: SlideContent, exits: Sequence[ExitCounter]) -> dict[str, Any]:
+    """Return the picture and the faces as SVG, with the geometry of the columns and bands."""
     main = find_main_wait(content)
-    boxes = _lay_out_columns(content, main, crowd)
+    boxes = lay_out_columns(content, _LEFT, max(_WIDTH, _LEFT + _COLUMN_WIDTH * len(content.columns)))
     headings, first = lay_out_headings(content, boxes, 0.0)
-    top, width = first + CAPTION_HEIGHT + 0.03, boxes[-1].right + 0.1
+    top, width = first + measure_captions(content) + 0.03, boxes[-1].right + 0.1
     margins = sum(_lay_out_band(content, band, boxes, 0.0, 0.0).bottom for band in content.bands)
     room = _HEIGHT * width / (_WIDTH + 0.1) - top - margins
     lane = min(max(room / len(content.bands), _LANE_HEIGHTS[0]), _LANE_HEIGHTS[1])
@@ -110,7 +105,7 @@ def lay_out_scene(content: SlideContent, crowd: float, exits: Sequence[ExitCount
         "faces": [[*map(_describe_path, face)] for face in faces],
         "columns": [
             {"x": box.x, "width": box.width, "is_wait": column.is_wait, "is_focus": number == main}
-            | {"title": name_part(column.parts[0]) if column.parts else column.title}
+            | {"title": column.name}
             for number, (column, box) in enumerate(zip(content.columns, boxes, strict=True))
         ],
         "exits": _lay_out_exits(exits, boxes),
@@ -146,17 +141,6 @@ def _lay_out_exits(exits: Sequence[ExitCounter], boxes: Sequence[Box]) -> list[d
         }
         for each, x, text, width in zip(exits, xs.tolist(), texts, labels, strict=True)
     ]
-
-
-def _lay_out_columns(content: SlideContent, main: int | None, crowd: float) -> list[Box]:
-    least, most = (len(content.columns) * each for each in _COLUMN_WIDTHS)
-    room = max(_WIDTH - _LEFT, least)
-    spare = min(max(room - most, 0.0), crowd * _WIDTH_PER_CUSTOMER)
-    boxes = [*lay_out_columns(content, _LEFT, _LEFT + room - spare)]
-    if main is not None:
-        boxes[main] = replace(boxes[main], width=boxes[main].width + spare)
-        boxes[main + 1 :] = [replace(each, x=each.x + spare) for each in boxes[main + 1 :]]
-    return boxes
 
 
 class _BandLayout(NamedTuple):

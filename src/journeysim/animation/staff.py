@@ -28,7 +28,8 @@ def iter_staff(
     """Yield the groups that serve the picture's steps, with times in seconds since ``origin``.
 
     ``roster`` holds the start, end and headcount of each period. ``services`` holds the start, end, column
-    and customer's number of each service, where the last two are None if the picture does not show them.
+    and customer's number of each service, where the last two are None if the picture does not show them,
+    and the time at which the customer leaves the desk.
     """
     branch = get_drawn_branch(scenario, tally.sample.option)
     journey = branch.on(sample.first_day) if branch else tally.sample.option.journey
@@ -55,7 +56,7 @@ def iter_staff(
                 "is_machine": group.kind == "machine",
                 "home": max(seconds, key=seconds.__getitem__),  # where the group stands when it is free
                 "roster": [(midnight + 60 * start, midnight + 60 * end, n) for start, end, n in periods],
-                "services": own.select("start", "end", "column", "number").rows(),
+                "services": own.select("start", "end", "column", "number", "leaves").rows(),
             }
 
 
@@ -70,5 +71,6 @@ def _list_services(ledger: pl.DataFrame, sample: Sample, origin: datetime) -> pl
         "place",
         "staff_group",
         start=(started - origin).dt.total_seconds(),
+        leaves=(pl.when(kind="contact").then("ended").otherwise(started) - origin).dt.total_seconds(),
         end=(end - origin).dt.total_seconds(),
     )

@@ -2,6 +2,7 @@
 
 import re
 import webbrowser
+from datetime import datetime, timedelta
 from html import unescape
 from itertools import pairwise
 
@@ -14,6 +15,7 @@ from tests.support.pages.trainer_page import go_to, wait_for_frames
 import journeysim
 from journeysim.pages.server import PageServer
 from journeysim.teach import LessonPage, load_lessons
+from journeysim.utils.tones import GOOD_COLOUR
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")]
 
@@ -153,6 +155,37 @@ def test_faces_in_a_wait_are_as_many_as_its_count(show, files):
     assert len({tuple(each) for each in spots}) == len(spots)
 
 
+def test_a_paused_page_shows_exactly_those_in_the_queue_and_at_the_desks(show, tmp_path):
+    needs = {"cash": {"share": 0.7, "start": "Counter"}, "bill": {"share": 0.3, "start": "Counter"}}
+    run = journeysim.run(COUNTER | {"needs": needs}, days=1, replications=1, jobs=1)
+    page = show(journeysim.animate(run).save(tmp_path / "a.html").as_uri(), reduced_motion="no-preference")
+    page.keyboard.press(" ")
+    start = datetime.fromisoformat(page.evaluate("journeysim.player.animation.start"))
+    count = """(time) => {
+        const { player, seek } = journeysim;
+        seek(time);
+        const xs = player.placeFaces(0).map(({ spot }) => spot[0]);
+        const { columns } = player.animation;
+        const faces = columns.map(({ x, width }) => xs.filter((at) => at > x && at < x + width));
+        return [Number(player.panels[0].present.textContent), ...faces.map(({ length }) => length)];
+    }"""
+    for second in range(300, 7200, 300):
+        now = start + timedelta(seconds=second + 0.999)  # the page counts whole seconds
+        present = run.timeline.filter(pl.col("start") <= now, pl.col("end") > now)
+        waiting = present.filter(kind="queue").height
+        served = present.filter(pl.col("kind") != "queue", need="cash").height
+        assert page.evaluate(count, second) == [waiting, waiting, served, 0]
+
+
+def test_playback_starts_at_the_rush_and_ends_on_the_result(show, files, counter):
+    page = show(files["counter"])
+    assert int(page.locator(".waiting b").first.inner_text()) >= 3
+    assert not page.locator(".result").is_visible()
+    page.keyboard.press("End")
+    bad = [f"{100 - 100 * counter[option]['good_visits_fraction']:.0f}" for option in counter]
+    assert page.locator(".result b.bad:visible").all_inner_texts() == bad
+
+
 def test_counts_of_losses_do_not_collide(show, crowded, tmp_path):
     page = show(journeysim.animate(crowded, language="zh").save(tmp_path / "a.html").as_uri(), 390, 800)
     page.keyboard.press("End")
@@ -262,6 +295,7 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     (tmp_path / "lesson.html").write_text(html, encoding="utf-8")
     page = show((tmp_path / "lesson.html").as_uri())
     assert page.locator("#message").inner_text() == "Fast. How many give up on the way?"
+    assert page.locator("#change").inner_text() == "Delay from Apply to Collect {it} set to 1 day."
     assert "1–3" in page.locator("#aside").inner_text()
     assert page.locator("#journey text", has_text="Collect {it}").first.is_visible()
     go_to(page, "watch")
@@ -270,6 +304,8 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     go_to(page, "reveal")
     wait_for_frames(page)
     assert "fewer than today" in page.locator("#guesses .right").inner_text()
+    colour = page.evaluate("getComputedStyle(document.body).getPropertyValue('--asked')")
+    assert colour == GOOD_COLOUR
     now, before = re.findall(r"\d+", page.locator("#message").inner_text())[::2]
     assert page.locator(".total.gave_up .average").all_inner_texts() == [
         f"average {before}%",

@@ -6,6 +6,7 @@ import polars as pl
 import pytest
 
 from journeysim.animation import sample as sampling
+from journeysim.animation.people import choose_featured, number_customers
 from journeysim.animation.sample import Average, Record, choose_sample
 
 MONDAY = datetime.fromisoformat("2027-01-04 09:00")
@@ -21,7 +22,7 @@ def make_record(quitters, minutes=5, people=10):
             "start": MONDAY + timedelta(day, minutes=person - minutes * (day > 0)),
             "end": MONDAY + timedelta(day, minutes=person),
             "kind": "gave_up" if person < count else "finished",
-            "last_score": 0.5,
+            "case_score": -0.5 if person < count else 0.5,
             "minutes": float(minutes),
         }
         for replication, days in enumerate(quitters)
@@ -77,3 +78,11 @@ def test_crowd_is_thinned_to_the_same_customers_in_both_options(monkeypatch):
     first, second = (each.cases["case_id"].to_list() for each in sample.records)
     assert (sample.one_in, len(first)) == (4, 25)
     assert first == second
+
+
+@pytest.mark.parametrize(("average", "featured"), [((0.6, 0.3), {0, 1}), ((0.3, 0.6), {9})])
+def test_featured_customers_change_in_the_direction_of_the_average(average, featured):
+    before = make_record([[2]])
+    after = Record(before.cases.with_columns(case_score=pl.Series([0.5] * 9 + [-0.5])), before.stays)
+    averages = {"bad": Average(average, is_clear=True)}
+    assert {*choose_featured([before, after], number_customers([before]), averages)} == featured

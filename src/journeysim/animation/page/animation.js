@@ -1,7 +1,7 @@
 // The animation's own page: its headline, clock and controls.
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4];
-const TRACK_POINTS = 160;
+const [TRACK_POINTS, RUSH_POINTS] = [160, 12];
 const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "give up"];
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
@@ -10,6 +10,7 @@ setWording(language);
 
 const player = new JourneyPlayer($("main"), animation, () => setPlaying(false));
 const state = { isPlaying: false, lastFrame: null, featured: -1 };
+const rush = drawTrack();
 
 function seek(time, isPlayback = false) {
   player.show(Math.max(0, Math.min(animation.length, time)), isPlayback);
@@ -30,7 +31,7 @@ function renderFrame(now) {
 }
 
 function setPlaying(isPlaying) {
-  seek(isPlaying && player.time === animation.length ? 0 : player.time);
+  seek(isPlaying && player.time === animation.length ? rush : player.time);
   cancelAnimationFrame(state.frame);
   Object.assign(state, { isPlaying, lastFrame: null, frame: requestAnimationFrame(renderFrame) });
   setText($("#play"), isPlaying ? `❚❚ ${translate("Pause")}` : `▶ ${translate("Play")}`);
@@ -81,7 +82,7 @@ function handleKey(event) {
   action();
 }
 
-// Draw the crowd at the wait in focus along the time slider, and return the time of its peak.
+// Draw the crowd at the wait in focus along the time slider, and return the time at which its rush begins.
 function drawTrack() {
   const focus = animation.columns.findIndex(({ is_focus: isFocus }) => isFocus);
   const times = Array.from({ length: TRACK_POINTS + 1 }, (_, i) => (animation.length * i) / TRACK_POINTS);
@@ -89,7 +90,12 @@ function drawTrack() {
   const peak = Math.max(1, ...courses.flat());
   const paths = courses.map((course) => course.map((count, i) => `${i / TRACK_POINTS} ${1 - (0.95 * count) / peak}`));
   $("#track>svg").innerHTML = paths.map((path, i) => `<path d="M${i ? path : `0,1,${path},1,1`}"/>`).join("");
-  return times[courses[0].indexOf(Math.max(...courses[0]))];
+  // A rush is a crowd that lasts. A backlog may grow to the last day, so half of a long period is left to play.
+  const crowds = times.map((_, i) => Math.max(...courses.map((course) => course[i])));
+  const weights = crowds
+    .slice(0, animation.is_long ? TRACK_POINTS / 2 : -1)
+    .map((count, i) => count * crowds.slice(i, i + RUSH_POINTS).reduce((total, each) => total + each));
+  return times[weights.findIndex((weight) => weight >= 0.9 * Math.max(...weights))];
 }
 
 function startPage() {
@@ -120,8 +126,7 @@ function startPage() {
   addEventListener("keydown", handleKey);
   // After a click, Space plays and pauses instead of pressing the same button again.
   addEventListener("click", ({ detail, target }) => detail && target.matches("button") && target.blur());
-  const busiest = drawTrack();
-  seek(reducedMotionQuery.matches ? busiest : 0);
+  seek(rush);
   setPlaying(!reducedMotionQuery.matches);
 }
 

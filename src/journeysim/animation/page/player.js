@@ -2,7 +2,8 @@
 // with the data. This script adds the faces, the running totals and the trail of one customer.
 
 const STILL_FRAME_MS = 1000;
-const CANVAS_MARGIN = 0.15; // in inches, for the faces at the edge of a band
+const [GLIDE_S, LEAVING_S] = [0.07, 1]; // on screen: the time constant of a move, and how long a leaver stays visible
+const CANVAS_MARGIN = 0.2; // in inches, for the faces at the edge of a band
 const [HOUR_S, DAY_S] = [3600, 86400];
 const TOTALS = { finished: "", gave_up: "give up", good: "satisfied", bad: "dissatisfied" };
 const TOTAL_FACES = { gave_up: GAVE_UP_FACE, good: GOOD_FACE, bad: BAD_FACE };
@@ -47,18 +48,13 @@ class JourneyPlayer {
     this.heading = appendBox(this.stage, "totals-heading", { height: animation.bands[0].top });
     this.heading.textContent = translate("Of those who have left");
     this.panels = animation.bands.map((band) => this.buildPanel(band));
+    this.buildResult();
     this.canvas.onclick = (event) => this.pick(event);
     this.canvas.onpointermove = (event) => (this.canvas.style.cursor = this.findFace(event) ? "pointer" : "");
     const style = getComputedStyle(root);
     this.staffColours = { ink: style.getPropertyValue("--desk"), grey: style.getPropertyValue("--soft") };
-    this.setMotion();
-    reducedMotionQuery.addEventListener("change", () => this.setMotion());
+    this.crowds = createCrowds(animation);
     new ResizeObserver(() => this.fit()).observe(this.sheet);
-  }
-
-  setMotion() {
-    this.crowds = createCrowds(this.animation);
-    this.draw();
   }
 
   fit() {
@@ -90,16 +86,15 @@ class JourneyPlayer {
     const side = appendBox(this.stage, "totals", { y: band.top, height: band.height });
     Object.assign(side, { role: "group", ariaLabel: band.title });
     appendBox(side, "option").textContent = band.title;
-    const totals = Object.entries(TOTALS).map(([key, label]) => {
+    const totals = Object.keys(TOTALS).map((key) => {
       const { value, text, tone } = band.averages[key];
       const row = appendBox(side, `total ${key}`, { average: value });
       const [count, percent, bar] = [createElement("b"), createElement("strong"), createElement("i")];
-      const icon = key in TOTAL_FACES ? this.createFace(TOTAL_FACES[key]) : createElement("span", "tick");
       const average = createElement("small", `average ${tone}`, formatMessage("average {value}", { value: text }));
       row.append(
-        icon,
+        this.createIcon(key),
         count,
-        createElement("span", "label", label ? translate(label) : columns.at(-1).title.toLowerCase()),
+        createElement("span", "label", this.nameTotal(key)),
         percent,
         bar,
         average,
@@ -114,6 +109,27 @@ class JourneyPlayer {
       summary: appendBox(side, "summary"),
       trail: appendBox(this.sheet, "trail", {}, "ol"),
     };
+  }
+
+  nameTotal = (key) => translate(TOTALS[key]) || this.animation.columns.at(-1).title.toLowerCase();
+  createIcon = (key) => (key in TOTAL_FACES ? this.createFace(TOTAL_FACES[key]) : createElement("span", "tick"));
+
+  // The averages of the whole run, which cover the picture when the playback has ended.
+  buildResult() {
+    const card = appendBox(this.root, "result");
+    card.append(createElement("p", "", translate("The result for 100 customers, averaged over all simulations")));
+    const wait = this.animation.columns.find(({ is_focus: isFocus }) => isFocus);
+    for (const { title, averages } of this.animation.bands) {
+      const row = appendBox(card, "row");
+      row.append(createElement("h3", "", title));
+      for (const key of ["wait", "finished", "gave_up", "bad"].filter((each) => each in averages)) {
+        const { value, text, tone } = averages[key];
+        const [label, length] = key === "wait" ? [wait.title, 0] : [this.nameTotal(key), Math.round(100 * value)];
+        const figure = appendBox(row, tone);
+        figure.append(createElement("b", key, text.replace("%", "")), label);
+        appendBox(figure, "pile").append(...Array.from({ length }, () => this.createIcon(key)));
+      }
+    }
   }
 
   showCounts({ exits, present, totals }, counts) {
@@ -189,17 +205,30 @@ class JourneyPlayer {
 
   // Move to a time. With reduced motion, a playback is a series of still pictures.
   show(time, isPlaying = false) {
+    const seconds = ((time - this.time) * this.animation.seconds) / this.animation.length;
     this.time = time;
+    this.root.classList.toggle("ended", time >= this.animation.length);
     if (isPlaying && reducedMotionQuery.matches && performance.now() < this.#drawnAt + STILL_FRAME_MS) return;
     this.#drawnAt = performance.now();
-    this.draw();
+    this.draw(isPlaying && !reducedMotionQuery.matches && seconds > 0 ? seconds : 0);
   }
 
-  draw() {
+  // A still picture is exactly the simulation's. After some seconds of playback, faces glide towards those places.
+  placeFaces(seconds) {
+    const faces = this.crowds.flatMap((crowd) => crowd.listFaces(this.time));
+    if (!seconds) return faces;
+    const span = (LEAVING_S * this.animation.length) / this.animation.seconds;
+    const before = new Map(this.#faces.map(({ key, spot }) => [key, spot]));
+    const share = 1 - Math.exp(-seconds / GLIDE_S);
+    faces.push(...this.crowds.flatMap((crowd) => crowd.listLeavers(this.time, span)));
+    for (const face of faces) face.spot = blendSpots(before.get(face.key) ?? face.spot, face.spot, share);
+    return faces;
+  }
+
+  draw(seconds = 0) {
     this.panels.forEach((panel, i) => this.showCounts(panel, this.crowds[i].count(this.time)));
     this.panels.forEach((panel, i) => this.showStaffing(panel, this.crowds[i].staff.listPresent(this.time)));
-    this.#faces = this.crowds.flatMap((crowd) => crowd.listFaces(this.time));
-    this.#faces.sort((a, b) => (a.mood === GAVE_UP_FACE) - (b.mood === GAVE_UP_FACE));
+    this.#faces = this.placeFaces(seconds);
     if (!this.pixelsPerInch) return;
     const [ctx, scale] = [this.canvas.getContext("2d"), this.pixelsPerInch];
     ctx.resetTransform();
@@ -211,6 +240,13 @@ class JourneyPlayer {
     for (const { person, mood, spot, opacity } of this.#faces) {
       const [x, y, side] = [spot[0] * scale, (spot[1] - this.area.y) * scale, Math.ceil(spot[2] * scale)];
       ctx.globalAlpha = this.followed === null ? opacity : 0.1 * opacity;
+      if (!person) {
+        ctx.fillStyle = this.staffColours.grey;
+        ctx.beginPath();
+        ctx.arc(x, y, 0.28 * side, 0, 7);
+        ctx.fill();
+        continue;
+      }
       if (person.id === this.followed) {
         Object.assign(ctx, {
           globalAlpha: opacity,
@@ -228,7 +264,8 @@ class JourneyPlayer {
   locateFaces() {
     const { left, top, width } = this.canvas.getBoundingClientRect();
     const scale = width / this.animation.width;
-    return this.#faces.map(({ person: { id }, mood, spot: [x, y, size] }) => ({
+    const own = this.#faces.filter(({ person }) => person);
+    return own.map(({ person: { id }, mood, spot: [x, y, size] }) => ({
       id,
       mood,
       x: left + x * scale,
@@ -275,14 +312,14 @@ class JourneyPlayer {
   drawTrail(trail, crowd, person) {
     const [{ columns }, { stays, enquiries, ending }] = [this.animation, person];
     const getMiddle = (column) => columns[column].x + columns[column].width / 2;
-    const used = [...new Set([...stays.map(({ column }) => column), ...enquiries.map(([column]) => column)])];
+    const used = [...new Set([...stays, ...enquiries].map(({ column }) => column))];
     const [left, right] = [Math.min(...used), Math.max(...used)].map(getMiddle);
     const y = crowd.band.lane.y + crowd.band.lane.height / 2;
     for (const [key, inches] of Object.entries({ x: left, width: right - left, y }))
       trail.style.setProperty(`--${key}`, inches);
     for (const column of used) {
       const here = stays.filter((stay) => stay.column === column);
-      const times = here.length || enquiries.filter(([at]) => at === column).length;
+      const times = here.length || enquiries.filter((each) => each.column === column).length;
       const seconds = here.reduce((total, { start, end }) => total + end - start, 0);
       const item = appendBox(trail, columns[column].is_wait ? "wait" : "", { x: getMiddle(column) - left }, "li");
       const givesUp = ending?.kind === "gave_up" && column === stays.at(-1).column;

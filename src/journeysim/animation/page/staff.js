@@ -13,11 +13,11 @@ class Staff {
   static assignServers({ roster, services }) {
     const createServer = () => ({ services: [], desks: {} });
     const servers = Array.from({ length: Math.max(...roster.map(([, , count]) => count)) }, createServer);
-    for (const [start, end, column, id] of services) {
+    for (const [start, end, column, id, leaves] of services) {
       const free = servers.filter((each) => !(each.services.at(-1)?.end > start));
       const server = free.find((each) => id !== null && each.services.at(-1)?.id === id) ?? free[0] ?? createServer();
       if (!free.length) servers.push(server);
-      server.services.push({ start, end, column, id });
+      server.services.push({ start, end, column, id, leaves });
     }
     return servers;
   }
@@ -39,7 +39,7 @@ class Staff {
       .filter(({ home, services }) => home === column || services.some(([, , at]) => at === column))
       .flatMap((group) => group.servers);
     const height = lane.height - STAFF_LABEL_HEIGHT;
-    let size = Math.min(largest, Math.max(FACE_SIZES.walking, (0.99 * height) / servers.length));
+    let size = Math.min(largest, Math.max(FACE_SIZES.legible, (0.99 * height) / servers.length));
     while (Math.floor(width / (2 * size)) * Math.floor(height / size) < servers.length) size *= 0.96;
     const across = Math.ceil(servers.length / Math.floor(height / size));
     const rows = Math.ceil(servers.length / across);
@@ -77,7 +77,7 @@ class Staff {
       ctx.stroke(figure);
       ctx.fillStyle = grey;
       ctx.fillRect(x + 0.5 * size, y - 0.4 * size, 0.08 * size, 0.8 * size);
-      if (service?.id !== null) continue;
+      if (!(time < service?.leaves) || (service.id !== null && service.column !== null)) continue;
       ctx.beginPath();
       ctx.arc(x, y, 0.28 * size, 0, 7);
       ctx.fill();
