@@ -10,12 +10,22 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.answer import estimate_customers
+from journeysim.answer import Terms, estimate_customers, phrase_findings
+from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.wording.figures import format_need
 from journeysim.branch import count_warm_up_days
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
 from journeysim.journey import Document, Journey, join_path, parse_setting
-from journeysim.language import Language, _, get_language, gettext_noop, translate_name, use_language
+from journeysim.language import (
+    Language,
+    _,
+    capitalise,
+    get_language,
+    gettext_noop,
+    translate_name,
+    use_language,
+)
 from journeysim.running import Progress
 from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
 from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
@@ -103,6 +113,7 @@ def generate_lessons(
                 for option in others
                 if has_same_structure(today.journey, option.journey)
             ]
+        lessons = [replace(each, change=_describe_option(scenario, each.changed)) for each in lessons]
     if not lessons:
         problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
         raise InputError([Problem(scenario.name, 0, 0, "", problem)])
@@ -118,6 +129,25 @@ def generate_lessons(
         )
         for lesson, right in zip(lessons, cycle(_YEAR_ANSWER_POSITIONS))
     ]
+
+
+def _describe_option(scenario: Scenario, option: Option) -> str:
+    """Say what an option does, in its author's words if there are any."""
+    if option.description:
+        return translate_name(option.description)
+    before = scenario.baseline_option.journey.staff
+    helps = {
+        join_path("staff", name, "serves"): _("{staff} also serve the queue “{queue}”").format(
+            staff=format_need(name),
+            queue=_(", ").join(format_need(each) for each in group.serves if each not in before[name].serves),
+        )
+        for name, group in option.journey.staff.items()
+        if name in before and {*group.serves} > {*before[name].serves}
+    }
+    changes = compare_definitions(scenario, scenario.baseline_option, option)
+    others = [each for each in changes if each.facts.get("key") not in helps]
+    clauses = [*helps.values(), *phrase_findings(others, Terms.of(scenario))]
+    return capitalise(_("; ").join(clauses)) + _(".") if clauses else ""
 
 
 def build_change_scenario(journey: Journey, settings: Sequence[str]) -> Scenario:
@@ -267,7 +297,7 @@ def _build_pile_lesson(
     seed = find_typical_seed(lesson, results, agreeing)
     answer = _(_ANSWERS[_find_right_guess(results.by_seed[seed][1], pile)]).format(n=f"{{difference:{pile}}}")
     of_day = {"seed": seed, "right": right + 1, "reveal": answer}
-    return replace(lesson, file=file.model_copy(update=of_day))
+    return replace(lesson, file=file.model_copy(update=of_day), news=("good", "", "bad")[right])
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:

@@ -74,4 +74,5 @@ def _build_lesson(run: Run, pair: Scenario) -> Lesson:
         changed=ChangedFile.model_construct(name=after.title),
         reveal=answer.format(now=total.text, before=before.totals[topic].text),
     )
-    return Lesson(file, name, None, pair, None, Document({}, ""), build_animation(run, content))
+    news = ("good", "", "bad")[3 - right if topic == "finished" else right - 1]
+    return Lesson(file, name, None, pair, None, Document({}, ""), build_animation(run, content), news=news)

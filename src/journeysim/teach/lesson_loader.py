@@ -70,6 +70,8 @@ class Lesson:
     document: Document = field(repr=False)  # raw data with the file position of each value
     # what a lesson about a journey of several visits plays instead of a day; see `build_animation`
     animation: Mapping[str, Any] | None = field(default=None, repr=False)
+    change: str = ""  # what the option of a generated lesson does
+    news: str = "bad"  # whether its answer is ``good`` or ``bad`` news; empty if nothing changes
 
     @property
     def is_generated(self) -> bool:

@@ -106,6 +106,8 @@ class LessonPage:
             "language": file.language,
             "lesson": file.lesson,
             "page": file.page,  # ``day``, ``case`` or ``lunch`` (which only needs a map and a game)
+            "change": lesson.change,
+            "news": lesson.news,
             "ask": fill_placeholders(file.ask, results, file.lesson),
             "guesses": file.guesses,
             "right": file.right,  # number of the right guess, from 1

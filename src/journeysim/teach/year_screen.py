@@ -58,10 +58,11 @@ def _describe_stories(year: YearProjection) -> dict[str, Any] | None:
     before, now = year.stories.get("heard", (0, 0))
     if not (before or now):
         return None
+    news = "good" if now < before else "bad"
     text = _("In a year, *{now}* bad stories are heard instead of {before}.")
     if year.get_clear_difference("told_bad") is None:
-        text = _("In a year, {now} bad stories are heard instead of {before}: no clear difference.")
-    return {**year.stories, "text": text.format(now=f"{now:,}", before=f"{before:,}")}
+        news, text = "", _("In a year, {now} bad stories are heard instead of {before}: no clear difference.")
+    return {**year.stories, "news": news, "text": text.format(now=f"{now:,}", before=f"{before:,}")}
 
 
 def _write_default_texts(months: int, gain: float | None) -> tuple[str, str, str]:
@@ -121,16 +122,17 @@ def fill_year_placeholders(text: str, year: YearProjection) -> str | None:
     return PLACEHOLDER.sub(format_placeholder, text)
 
 
-def round_count(value: float) -> int:
-    """Round a count to a whole number with at most two significant digits, such as 7, 120 or -1,300."""
-    step: int = 10 ** max(0, len(f"{abs(value):.0f}") - 2)
+def round_count(value: float, digits: int = 2) -> int:
+    """Round a count to a whole number with few significant digits, such as 7, 120 or -1,300."""
+    step: int = 10 ** max(0, len(f"{abs(value):.0f}") - digits)
     return floor(abs(value) / step + 0.5) * step * (-1 if value < 0 else 1)
 
 
 def generate_guesses(answer: float | None, right: int | None, maximum: int) -> tuple[int, ...]:
     """Generate multiple-choice answers for a quiz about a simulated result.
 
-    The answers lie around the result, each four times the one before.
+    The answers lie around the result, each about four times the one before. All have one significant digit,
+    so that the right one looks like the others.
 
     Parameters
     ----------
@@ -143,7 +145,7 @@ def generate_guesses(answer: float | None, right: int | None, maximum: int) -> t
     values = {step: answer * _GUESS_RATIO**step for step in range(1 - MAX_GUESSES, MAX_GUESSES)}
     possible = [step for step, value in values.items() if step == 0 or 1 <= value <= maximum]
     first = max(possible[0], min(1 - right, possible[-1] - MAX_GUESSES + 1))
-    return tuple(round_count(values[step]) for step in possible if first <= step < first + MAX_GUESSES)
+    return tuple(round_count(values[step], 1) for step in possible if first <= step < first + MAX_GUESSES)
 
 
 def find_nearest_guess(guesses: Sequence[int], answer: float | None) -> int:

@@ -15,11 +15,11 @@ function drawDays(panels, counts, medians, pile) {
     const y = (count) => height - 0.4 * font - (count / maxCount) * (height - 1.2 * font);
     ctx.clearRect(0, 0, width, height);
     counts[side].forEach((count, day) =>
-      drawBox(ctx, getPileColour(pile), left + (day + 0.1) * each, y(count), 0.8 * each, y(0) - y(count)),
+      drawBox(ctx, getCountColour(pile, side), left + (day + 0.1) * each, y(count), 0.8 * each, y(0) - y(count)),
     );
     const level = y(medians[side]);
     drawDashedLine(ctx, level, width, font, colours.ink);
     const labelY = Math.min(height - 1.4 * font, Math.max(2.8 * font, level));
-    drawCount(ctx, medians[side], translate(PILE_LABELS[pile]), 0.4 * font, labelY, font, getPileColour(pile));
+    drawCount(ctx, medians[side], translate(PILE_LABELS[pile]), 0.4 * font, labelY, font, getCountColour(pile, side));
   });
 }

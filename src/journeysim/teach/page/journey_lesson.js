@@ -44,7 +44,6 @@ const JOURNEY_SCREENS = {
   },
   reveal: {
     ...JOURNEY_SCREEN_BASE,
-    footnote: () => lesson.animation.shown,
     begin: (isNew) => beginJourneyScreen(isNew ? lesson.animation.length : state.time),
     advance: advanceJourney,
   },
@@ -57,5 +56,9 @@ const JOURNEY_SCREENS = {
     advance: null,
     next: null,
   },
-  typical: { ...JOURNEY_SCREEN_BASE, footnote: null, begin: () => beginJourneyScreen(lesson.animation.length) },
+  typical: {
+    ...JOURNEY_SCREEN_BASE,
+    footnote: () => lesson.animation.shown,
+    begin: () => beginJourneyScreen(lesson.animation.length - 1), // just before the result covers the picture
+  },
 };

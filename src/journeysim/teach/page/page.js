@@ -54,6 +54,10 @@ const GENERAL_WORDING = {
 };
 const formatName = (name) => name.replaceAll("_", " ");
 const getLessonPile = () => Math.max(0, PILES.indexOf(lesson.show?.pile));
+const getNews = () => (state.step === "stories" ? lesson.year.stories : lesson).news;
+// Return the colour of one side's count. Once it is known to be good news, it is not red.
+const getCountColour = (pile, side) =>
+  getPileColour(side && state.step !== "watch" && getNews() === "good" ? FINE : pile);
 // Return how a case lesson or a journey lesson changes the current screen of a day lesson, if it does.
 const getOwnScreen = () => ({ case: CASE_SCREENS, journey: JOURNEY_SCREENS })[lesson.page]?.[state.step];
 const getScreen = () => ({ ...(lesson.game ? LUNCH_SCREENS : SCREENS)[state.step], ...getOwnScreen() });
@@ -124,9 +128,13 @@ function enterStep(step, isNew = true) {
   Object.assign(document.body.dataset, {
     step,
     page: getOwnScreen() ? lesson.page : "day",
+    news: getNews(),
     pictures: getScreen().isWide ? 1 : 2,
   });
-  document.body.style.setProperty("--asked", `var(--${getScreen().pile?.() ?? PILES[getLessonPile()]})`);
+  const emphasis = getScreen().pile?.() ?? { good: "fine", bad: PILES[getLessonPile()] }[getNews()] ?? "ink";
+  document.body.style.setProperty("--asked", `var(--${emphasis})`);
+  setText($("#change"), step === "ask" ? lesson.change : "");
+  $("header").classList.toggle("with-change", Boolean($("#change").textContent));
   const titles = getScreen().titles?.() ?? lesson.sides.map(({ name }) => name);
   panels.forEach(({ title }, side) => (title.textContent = titles[side]));
   for (const selector of ["#clock", "#legend"]) $(selector).textContent = "";

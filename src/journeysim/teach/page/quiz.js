@@ -58,7 +58,7 @@ function buildLessonQuestions(lessonData) {
     });
     questions.push({
       ask,
-      guesses: [0.3, 1, 2, 4].map((factor) => formatNumber(factor * typicalCount)),
+      guesses: [0.3, 1, 2, 4].map((factor) => formatApproximate(Number((factor * typicalCount).toPrecision(1)))),
       right: 2,
       room: [],
     });

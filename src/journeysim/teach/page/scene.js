@@ -91,7 +91,7 @@ class Scene {
         drawBox(ctx, colours.desk, from, wall - 0.16 * radius, until - from, 0.32 * radius);
     }
     const [count, middle] = [countDeparted(this.day.piles[pile], time), (wall + height) / 2 + 0.9 * font];
-    drawCount(ctx, count, translate(PILE_LABELS[pile]), 0.45 * font, middle, font, getPileColour(pile));
+    drawCount(ctx, count, translate(PILE_LABELS[pile]), 0.45 * font, middle, font, getCountColour(pile, this.side));
   }
 
   // Assign each customer in the branch a position at a window or in its queue.

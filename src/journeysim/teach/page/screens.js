@@ -100,7 +100,6 @@ const SCREENS = {
   },
   stories: {
     ...UNFOLDING,
-    pile: () => "told_bad",
     headline: () => lesson.year.stories.text,
     footnote: () =>
       formatMessage("one figure = {n} stories told or heard", {

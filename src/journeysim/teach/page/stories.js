@@ -30,7 +30,7 @@ function drawStories(panels, stories, progress) {
     const font = getMinFontSize();
     const [told, heard] = [stories.told, stories.heard].map((counts) => formatNumber(progress * counts[side]));
     ctx.clearRect(0, 0, width, height);
-    drawNumber(ctx, heard, translate("bad stories heard"), 2.3 * font, font, colours.told_bad, width);
+    drawNumber(ctx, heard, translate("bad stories heard"), 2.3 * font, font, getCountColour(TOLD_BAD, side), width);
     const source = formatMessage("from {n} bad stories told", { n: told });
     drawText(ctx, source, 0.5 * font, 3.4 * font, font, { colour: colours.soft, room: width - font });
     const box = { left: 0.5 * font, top: 4.2 * font, w: width - font, h: height - 4.4 * font };
