@@ -167,7 +167,7 @@ def _build_exit_arrows(cell: Cell, box: Box, lane: Box, length: float) -> Iterat
 
 def _label_block(column: Column, cell: Cell, block: Box, lane: Box, step_width: float) -> Iterator[Shape]:
     """Yield the number of customers in a column, inside its block if there is room."""
-    if column.is_wait and not cell.is_partial:
+    if column.timed and column.timed[0].kind != "step" and not cell.is_partial:
         return
     text = cell.reached.text
     size = min(14.0, 14 * (step_width - 0.04) / measure_text("100", Font(14, bold=True)))
