@@ -131,8 +131,7 @@ def round_count(value: float, digits: int = 2) -> int:
 def generate_guesses(answer: float | None, right: int | None, maximum: int) -> tuple[int, ...]:
     """Generate multiple-choice answers for a quiz about a simulated result.
 
-    The answers lie around the result, each about four times the one before. All have one significant digit,
-    so that the right one looks like the others.
+    The answers lie around the result, each about four times the one before.
 
     Parameters
     ----------
@@ -145,7 +144,17 @@ def generate_guesses(answer: float | None, right: int | None, maximum: int) -> t
     values = {step: answer * _GUESS_RATIO**step for step in range(1 - MAX_GUESSES, MAX_GUESSES)}
     possible = [step for step, value in values.items() if step == 0 or 1 <= value <= maximum]
     first = max(possible[0], min(1 - right, possible[-1] - MAX_GUESSES + 1))
-    return tuple(round_count(values[step], 1) for step in possible if first <= step < first + MAX_GUESSES)
+    return tuple(
+        _round_like(values[step], answer) for step in possible if first <= step < first + MAX_GUESSES
+    )
+
+
+def _round_like(guess: float, answer: float) -> int:
+    """Make a guess exactly as round as the answer, which would otherwise stand out: 21 beside 79, not 20."""
+    rough, fine = round_count(guess, 1), round_count(guess)
+    if round_count(answer, 1) == round_count(answer):
+        return rough
+    return fine + int(10 ** (len(str(fine)) - 2)) * (fine == rough)
 
 
 def find_nearest_guess(guesses: Sequence[int], answer: float | None) -> int:

@@ -103,11 +103,11 @@ def test_year_is_simulated_once_for_all_languages_and_replaces_an_outdated_one(
 @pytest.mark.parametrize("right", [1, 2, 3, 4])
 def test_generated_guesses_contain_the_answer_and_are_possible(right: int) -> None:
     assert generate_guesses(100, right, 12_000).index(100) == right - 1
-    for answer in (0.6, 1, 2.4, 37, 228, 996, 5000, 11_000):
+    for answer in (0.6, 1, 2.4, 37, 79, 80, 228, 996, 5000, 11_000):
         guesses = generate_guesses(answer, right, 12_000)
         assert len(guesses) == 4
-        assert guesses[find_nearest_guess(guesses, answer) - 1] == round_count(answer, 1)
-        assert {len(str(guess).rstrip("0")) for guess in guesses} == {1}
+        assert guesses[find_nearest_guess(guesses, answer) - 1] == round_count(answer)
+        assert len({len(str(guess).rstrip("0")) for guess in guesses if guess >= 10}) == 1
         assert all(1 <= low < high / 1.9 and high <= 12_000 for low, high in pairwise(guesses))
     assert generate_guesses(None, right, 12_000) == generate_guesses(0.2, right, 12_000) == ()
 
