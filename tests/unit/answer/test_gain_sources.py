@@ -75,7 +75,10 @@ def test_the_served_part_is_what_its_assumption_adds_and_entered_figures_have_ro
     usual = simulate(PHARMACY)
     entered = simulate(PHARMACY + "behaviour: {set: {money.served_share: 0, survey.promoter_score: 0}}")
     assert get_npv(entered) == pytest.approx(get_npv(usual) - usual["Plan"]["npv_from_served"], rel=0.02)
-    assert ["money.served_share" in str(run) for run in (usual, entered)] == [True, False]
+    assert ["money.served_share" in run.recommendation["footer"][-1] for run in (usual, entered)] == [
+        True,
+        False,
+    ]
     assert ["NPS" in read_table(run) for run in (usual, entered)] == [False, True]
 
 

@@ -101,7 +101,7 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
         shown=tuple(option.name for option in ranking.options),
         rows=opening.rows,
         notes=opening.notes,
-        footer=write_footer(ranking),
+        footer=write_footer(ranking, reader),
         lines=card.suggest_outcome_yaml()
         if Finding.of("define_outcomes") in ranking.decision.reasons
         else (),

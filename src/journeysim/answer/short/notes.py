@@ -234,7 +234,7 @@ def _describe_worse_off(ranking: Ranking, shown: set[MetricKey]) -> list[str]:
     return [_to_sentence(text)] if clauses else []
 
 
-def write_footer(ranking: Ranking) -> tuple[str, ...]:
+def write_footer(ranking: Ranking, reader: OutputMedium) -> tuple[str, ...]:
     """Return the size of the sample, and what word of mouth and retention rest on."""
     card, decision = ranking.card, ranking.decision
     caveats = {each.kind: each for each in decision.caveats}
@@ -263,7 +263,7 @@ def write_footer(ranking: Ranking) -> tuple[str, ...]:
         if records
         else _("Word of mouth ({model}) and retention rest on {rules}, not on the bank's records.")
     ).format(model=_("your own model") if today.has_custom_spread else model, rules=rules)
-    return size, *map(_to_sentence, records), basis, *_describe_assumptions(ranking)
+    return size, *map(_to_sentence, records), basis, *_describe_assumptions(ranking, reader)
 
 
 def _describe_visits(ranking: Ranking) -> Iterator[str]:
@@ -273,7 +273,7 @@ def _describe_visits(ranking: Ranking) -> Iterator[str]:
         yield _("{n} visits per customer a year").format(n=format_figure(row, row.reference))
 
 
-def _describe_assumptions(ranking: Ranking) -> Iterator[str]:
+def _describe_assumptions(ranking: Ranking, reader: OutputMedium) -> Iterator[str]:
     """Yield the further settings that carry much of the subject's NPV and that the bank has not entered."""
     card, option = ranking.card, ranking.result
     if not (ranking.options and card.has_npv(option)):
@@ -292,8 +292,9 @@ def _describe_assumptions(ranking: Ranking) -> Iterator[str]:
     assumed = {
         path for paths in card.run.scenario.behaviour.behaviour.parameter_sampling.values() for path in paths
     }
+    template = _("{name} ({detail})") if reader == "terminal" else "{name}"
     names = [
-        _("{name} ({detail})").format(name=_(_ASSUMPTIONS[path]), detail=path)
+        template.format(name=_(_ASSUMPTIONS[path]), detail=path)
         for path in carries
         if carries[path] and path in assumed
     ]
