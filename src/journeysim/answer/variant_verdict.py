@@ -14,6 +14,7 @@ from typing import Literal
 
 from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.records import Finding, Verdict
+from journeysim.answer.decision.target_choice import rank_standings
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
@@ -47,6 +48,9 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
         return VariantChoice(None, is_decided=False)
     best = card.get_result(decision.subject) or card.baseline
     is_decided = decision.verdict is Verdict.CHOOSE or decision.subject is None
+    if standings := rank_standings(card):  # a target, rather than the NPV, rules out all the others
+        beaten = frozenset(each.name for each in candidates if each is not best)
+        return VariantChoice(standings[0].option.name, standings[0].is_met, beaten)
     if not card.has_market:
         return VariantChoice(best.name, is_decided)
     metric = card.market_metric

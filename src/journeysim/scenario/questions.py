@@ -5,6 +5,7 @@ In Chinese, the same is ``[按PART | NAME的] FIGURE [不低于 | 不超过 TARG
 
 from __future__ import annotations
 
+import math
 import re
 import unicodedata
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -90,6 +91,17 @@ _MINUTES = {
     r"d|days?|天": MINUTES_PER_DAY,
     r"weeks?|周": 7 * MINUTES_PER_DAY,
 }
+_WITHIN = (
+    r"(?:served|answered) (?:with)?in (\d[\d.]* ?[a-z]+)"
+    r"|(\d[\d.]* ?(?:分钟|秒))内(?:受理|接通)(?:率|的?比例)?"
+)
+_NEAREST = {
+    r"longest wait|max\w* wait": "p90 wait",
+    "最长等": "九成等候",
+    "revenue|income": "margin",
+    "收入": "客户利润",
+}
+"""Figures that no run has, and the nearest that it does. These are suggested, but never taken for them."""
 _DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 
 
@@ -163,6 +175,14 @@ def _look_up(words: str) -> Question | None:
 
 def _parse(text: str, scenario: Scenario) -> Question:
     words = " ".join(unicodedata.normalize("NFKC", text).lower().split()).rstrip("?.。")
+    if within := re.search(_WITHIN, words):
+        limit = within[1] or within[2]
+        if not math.isclose(
+            float(_add_number(Question(("wait_mean_min",)), limit).target), scenario.target_wait_min
+        ):
+            hint = lazy_format("write target_wait: {} in the scenario, and run it again", limit)
+            raise InputError.at("ask", "the service level is measured against another wait", text, hint)
+        words = words.replace(within[0], "service level")
     with_target = re.fullmatch(_TARGET, words)
     question = _parse_subject(with_target["rest"] if with_target else words, scenario)._replace(text=text)
     if question.figures[0] in OF_WHOLE_OPTIONS and (with_target or question.part or question.name):
@@ -193,6 +213,7 @@ def _parse_subject(words: str, scenario: Scenario) -> Question:
         return question._replace(part=_PART_BY_WORD.get(part, ""), name=name)
     figure, language = readings[:2][-1]["figure"].strip(), "en" if words.isascii() else "zh"
     close = find_closest_name(figure, (word for each in list_vocabulary() for word in each[language]), 0.75)
+    close = next((word for pattern, word in _NEAREST.items() if re.search(pattern, figure)), close)
     listed = lazy_format("known: {}", ", ".join(each[language][0] for each in list_vocabulary()))
     hint = lazy_format("did you mean {}?", close) if close else listed
     raise InputError.at("ask", "no figure has this name", figure, hint)

@@ -42,9 +42,12 @@
 - en: [in time, on time, closed in time, promises kept]
   zh: [按时办结, 按时]
   figures: [closed_in_time_fraction]
-- en: [satisfaction, satisfied, csat, customer satisfaction]
-  zh: [满意率, 满意度, 客户满意度]
+- en: [satisfaction, satisfied, csat]
+  zh: [满意率, 满意度]
   figures: [good_visits_fraction, good_cases_fraction, satisfied_fraction, score_mean]
+- en: [customer satisfaction]
+  zh: [客户满意度, 客户满意率]
+  figures: [satisfied_fraction, good_visits_fraction, good_cases_fraction]
 - {en: [dissatisfaction, dissatisfied], zh: [不满意], figures: [unsatisfied_fraction, dissatisfied_fraction]}
 - {en: [nps, net promoter score], zh: [净推荐值], figures: [net_promoter_score, visit_promoter_score]}
 - {en: [complaints], zh: [投诉], figures: [complaints]}
@@ -70,6 +73,9 @@
 - {en: [value lost, money lost, lost value], zh: [流失价值], figures: [value_lost]}
 - {en: [cost per abandonment, cost of a walk-out], zh: [弃号损失], figures: [cost_per_abandonment]}
 - {en: [cost per success], zh: [每笔成交成本], figures: [cost_per_success]}
+- {en: [cost per visit, cost per contact], zh: [每人次成本, 单次成本], figures: [cost_per_visit]}
+- {en: [margin], zh: [客户利润], figures: [margin_per_year]}
+- {en: [profit], zh: [利润], figures: [net_value_per_year, net_value_per_day]}
 - {en: [cost, costs, saving, savings], zh: [成本, 费用], figures: [extra_cost_per_year, one_off_cost, cost_per_year]}
 - {en: [npv, net present value], zh: [三年净收益, 净收益, 净现值], figures: [worth_3_years]}
 - {en: [break-even, payback], zh: [回本, 保本, 盈亏平衡], figures: [break_even_month]}

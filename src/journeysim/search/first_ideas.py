@@ -75,7 +75,10 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
         scenario.baseline_option.days
     ) > _MAX_SIMULATED_DAYS or scenario.settings.get("ask"):
         return None
-    ideas = [*_suggest_for_backlog(run, journey), *_suggest_for_waits(run, journey)]
+    ideas = [*_suggest_for_backlog(run, journey)]
+    # In a journey of days, a few minutes in a queue are not what the answer should be about.
+    if not any(row.figure.unit == "days" for row in rank_rows(run).weakest_steps):
+        ideas += _suggest_for_waits(run, journey)
     if not ideas:
         return None
     options: dict[str, Any] = {_(DEFAULT_OPTION_NAME): {}}

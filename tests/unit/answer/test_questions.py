@@ -3,6 +3,7 @@
 import json
 import math
 import re
+from dataclasses import replace
 from functools import cache
 
 import pytest
@@ -57,6 +58,7 @@ def parse(text):
         ("岛民的等候不超过30秒", "wait_mean_min", {"name": "islanders", "direction": -1, "target": 0.5}),
         ("服务水平 不低于 ８０％", LEVEL, {"direction": 1, "target": 80}),
         ("unserved at most today", "unserved_fraction", {"target": "Today"}),
+        ("answered within 60 s at least 80%", LEVEL, {"target": 80}),
         ("wait at 12:45", "wait_mean_min", {"name": "12:30"}),
         ("abandonment rate", "reneged_fraction", {}),
         ("number of hang-ups", "abandoned_per_day", {"is_of_calls": True}),
@@ -76,6 +78,8 @@ def test_grammar(text, figure, rest):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
+        ("longest wait", "did you mean p90 wait?"),
+        ("answered within 20 s", "write target_wait: 20 s"),
         ("wiat", "did you mean wait?"),
         ("complaint rate", "no figure has this name"),
         ("complaints a day", "no figure has this name"),
@@ -106,6 +110,23 @@ def test_app_users_do_not_dilute_the_callers():
     assert read_verdict(run.ask("hang-ups")).endswith(f'"phone" channel is {callers:.0%}.')
     values = {row["metric"]: row["cells"][0]["value"] for row in run.recommendation["rows"]}
     assert values["unserved_fraction"] == pytest.approx(100 - 100 * run["Today"]["served_fraction"])
+
+
+def test_a_run_without_the_new_metrics_gets_the_same_share():
+    run = simulate()
+    older = replace(run, metrics=run.metrics.filter(~run.metrics["metric"].str.starts_with("queue")))
+    label = "left unserved (of those who queue)"
+    assert read_table(older)[label] == read_table(run)[label]
+
+
+def test_the_service_time_leaves_out_the_app():
+    assert re.match(r'The mean service time at "line" is (5\.9|6\.)', read_verdict(simulate().ask("aht")))
+
+
+def test_a_new_mix_of_needs_is_no_fall_in_satisfaction():
+    changes = "arrivals.volume_factor: 0.5, needs.book.share: 0.5, needs.change.share: 0.5"
+    run = simulate(FERRY + f"options: {{Today: {{}}, Less web: {{set: {{{changes}}}}}}}")
+    assert read_table(run)["satisfied visits"][1] == "other mix"
 
 
 def test_channels_agree_with_the_needs_that_use_them():

@@ -9,6 +9,7 @@ from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from journeysim.answer.estimates.break_even import BreakEven
+from journeysim.answer.estimates.comparable_metrics import waits_cover_all_visits
 from journeysim.answer.estimates.effects import MetricEffect
 from journeysim.answer.estimates.scorecard import Exclusion
 from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
@@ -131,12 +132,16 @@ class Terms:
     target_wait_min: float
     period: str  # the "day", "week" or "year" to which running costs and counts of customers refer
     replications: int
+    waits_cover_all_visits: bool = False  # because the options differ in who queues
 
     @classmethod
     def of(cls, scenario: Scenario, period: str = "day") -> Terms:
         """Return the terms of a scenario whose costs refer to the given period."""
         currency = scenario.baseline_option.journey.currency
-        return cls(scenario.baseline, currency, scenario.target_wait_min, period, scenario.replications)
+        covers_all = len(scenario.options) > 1 and waits_cover_all_visits(scenario)
+        return cls(
+            scenario.baseline, currency, scenario.target_wait_min, period, scenario.replications, covers_all
+        )
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer.estimates.comparison import SATISFIED_CASES, SATISFIED_VISITS
+from journeysim.answer.estimates.comparison import BACKLOG, SATISFIED_CASES, SATISFIED_VISITS
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row, get_scope, has_figures, list_places, read_row
@@ -38,8 +38,9 @@ def _list_choices(card: Scorecard, question: Question) -> Iterator[Sequence[Metr
     if question.name:
         places = [each for each in places if question.name in (_get_own_name(each), each.name)]
     elif not question.part:
+        yield from _list_concerned_places(card, question, places)
         if question.is_of_calls:
-            yield from _list_call_places(card, places)
+            return
         yield [MetricKey("all", "", "")]
     # A figure that has no overall value, such as the cost per success, is given for its parts.
     for part in [question.part] if question.part else PARTS:
@@ -52,8 +53,16 @@ def _get_own_name(place: MetricKey) -> str:
     return f"month {place.month}" if place.month else place.name.rpartition(": ")[2]
 
 
-def _list_call_places(card: Scorecard, places: Sequence[MetricKey]) -> Iterator[list[MetricKey]]:
-    """Yield the phone channel or, if the map does not name it, every step with a queue."""
-    yield [each for each in places if each.scope == "channel" and each.name in PHONE_CHANNELS]
-    steps = (each for each in places if each.scope == "touchpoint")
-    yield [each for each in steps if has_figures(read_row(card, each._replace(metric=MEAN_WAIT)))]
+def _list_concerned_places(
+    card: Scorecard, question: Question, places: Sequence[MetricKey]
+) -> Iterator[list[MetricKey]]:
+    """Yield the places that a figure concerns, if the whole would mix in others, such as an app's users."""
+    if question.is_of_calls:
+        yield [each for each in places if each.scope == "channel" and each.name in PHONE_CHANNELS]
+    is_mixed = any(card.get_effect(each, "queued_fraction").after < 1 for each in card.options)
+    if question.is_of_calls or (is_mixed and "service_mean_min" in question.figures):
+        # A map need not name its phone channel, so the answer names each step with a queue.
+        steps = (each for each in places if each.scope == "touchpoint")
+        yield [each for each in steps if has_figures(read_row(card, each._replace(metric=MEAN_WAIT)))]
+    if BACKLOG in question.figures and card.unstaffed_work:
+        yield [each for each in places if each.scope == "work" and each.name not in card.unstaffed_work]

@@ -15,7 +15,14 @@ import numpy as np
 
 from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
 from journeysim.answer.estimates.compared_run import ComparedRun
-from journeysim.answer.estimates.comparison import CUSTOMERS, RETENTION, SERVED, OptionComparer
+from journeysim.answer.estimates.comparison import (
+    ALL_VISIT_SERVICE_LEVEL,
+    CUSTOMERS,
+    RETENTION,
+    SERVED,
+    SERVICE_LEVEL,
+    OptionComparer,
+)
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.metric_table import FIGURES
@@ -61,10 +68,23 @@ def _compute_unserved(at: _Place) -> FloatArray:
     return np.asarray(np.maximum(1 - attended, 0.0))
 
 
+def _compute_queued(at: _Place) -> FloatArray:
+    """Return the share who reach a queue, which the two service levels of an earlier version's run imply."""
+    raw = _Place(at.card, at.card.run, at.option, at.key)
+    implied = (1 - raw(ALL_VISIT_SERVICE_LEVEL)) / (1 - raw(SERVICE_LEVEL))
+    return np.where(np.isnan(at("queued_fraction")), implied, at("queued_fraction"))
+
+
+def _compute_cost_per_visit(at: _Place) -> FloatArray:
+    entered = at.card.definitions[at.option].cost_per_year / at.open_days
+    cost = at("staff_cost_per_day") + np.nan_to_num(at("step_cost_per_day")) + entered
+    return np.where(cost > 0, cost / at("visits_per_day"), math.nan)
+
+
 def _compute_queue_unserved(at: _Place) -> FloatArray:
     """Return the unserved among those who need a queue, including those whom an option keeps away."""
     admitted = np.nan_to_num(at(SERVED) / _Place(at.card, at.card.run, at.option, at.key)(SERVED), nan=1.0)
-    concerned = 1 - admitted * (1 - at("queued_fraction"))
+    concerned = 1 - admitted * (1 - _compute_queued(at))
     return np.where(concerned > 0, np.minimum(_compute_unserved(at) / concerned, 1.0), math.nan)
 
 
@@ -92,7 +112,9 @@ def _count_kept(at: _Place) -> FloatArray:
 _FORMULAS: Mapping[str, Callable[[_Place], FloatArray]] = {
     "unserved_fraction": _compute_unserved,
     "queue_unserved_fraction": _compute_queue_unserved,
-    "queue_callback_fraction": lambda at: at("callback_fraction") / at("queued_fraction"),
+    "queue_callback_fraction": lambda at: at("callback_fraction") / _compute_queued(at),
+    "queue_abandonment_rate": lambda at: at("reneged_fraction") / _compute_queued(at),
+    "cost_per_visit": _compute_cost_per_visit,
     "abandoned_per_day": lambda at: at("reneged_fraction") * at("visits_per_day"),
     "volume_per_day": lambda at: at("files_per_day" if at.key.scope == "work" else "visits_per_day"),
     "successes_per_year": lambda at: at("successes_per_day") * at.open_days,

@@ -88,15 +88,18 @@ def _round_to_total(parts: Mapping[str, float], total: float, step: float) -> di
     return {name: count * step for name, count in counts.items() if count}
 
 
-def find_turning_year(card: Scorecard, option: OptionResult) -> int | None:
-    """Return the year, from the fourth to the tenth, in which a clear NPV would change its sign."""
+def find_turning_year(card: Scorecard, option: OptionResult, *, is_clear: bool = True) -> int | None:
+    """Return the year, from the fourth to the tenth, in which an NPV would change its sign.
+
+    With ``is_clear``, neither the NPV nor the later gains may be chance.
+    """
     if not (card.uses_npv and card.has_npv(option) and option.by("ahead")):
         return None
     npv = card.get_gain_distribution(option)
     later = _extrapolate_gains(card, option)
     is_later_clear = paired_difference(later.sum(axis=0), np.zeros(npv.sample_count)).p < SIGNIFICANCE_LEVEL
     turned = np.flatnonzero((npv.mean + later.mean(axis=1).cumsum()) * npv.mean < 0)
-    if not (turned.size and is_later_clear and (npv.is_significant or npv.pays_off)):
+    if not turned.size or (is_clear and not (is_later_clear and (npv.is_significant or npv.pays_off))):
         return None
     return NPV_MONTHS // MONTHS_PER_YEAR + 1 + int(turned[0])
 

@@ -195,7 +195,11 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
         base=base,
     )
     is_mixed = (each.name for each in clear if _follows_base(card, each, row))
-    return row if is_asked and key.metric != SATISFIED_CASES else replace(row, mixed=frozenset(is_mixed))
+    return (
+        row
+        if is_asked and key.metric != card.satisfaction_metric
+        else replace(row, mixed=frozenset(is_mixed))
+    )
 
 
 def _complete_levels(card: Scorecard, key: MetricKey, levels: dict[str, float]) -> dict[str, float]:
@@ -247,8 +251,9 @@ def _follows_base(card: Scorecard, option: OptionResult, row: Row) -> bool:
         return key.of_all and has_other_mix and card.changes_number_of_cases(option)
     if key.metric in (MEAN_WAIT, SERVICE_LEVEL, UNSERVED):
         return key.scope != "touchpoint" and card.dilutes_waits(option)
-    if key.metric == SATISFIED_CASES:
-        return key.scope != "outcome" and card.changes_only_mix(option)
+    if key.metric == card.satisfaction_metric:
+        is_like_whole = row.get_change(option.name) * card.get_effect(option, key.metric).gain > 0
+        return key.scope in ("all", "need", "segment") and is_like_whole and card.changes_only_mix(option)
     at = key._replace(month=0)
     before, after = (_get_mean(each, at, FIGURES[key.metric].follows) for each in (card.baseline, option))
     change = row.get_relative_change(option.name)

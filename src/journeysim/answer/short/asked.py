@@ -10,6 +10,7 @@ from typing import NamedTuple
 from journeysim.answer.decision.target_choice import rank_standings
 from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.comparison import (
+    NPV,
     OutputMedium,
 )
 from journeysim.answer.estimates.rows import Row
@@ -20,20 +21,21 @@ from journeysim.answer.short.asked_figures import (
     describe_rows,
     order_parts,
 )
-from journeysim.answer.short.asked_targets import draft_target_verdicts
+from journeysim.answer.short.asked_targets import draft_target_verdicts, sharpen_row
 from journeysim.answer.short.cells import (
     AnswerRow,
     format_place,
     format_row,
 )
 from journeysim.answer.short.clauses import (
+    finish_sentence,
     is_short,
 )
 from journeysim.answer.short.notes import MAX_NOTES, write_note
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.verdict import write_choice
 from journeysim.answer.wording.figures import format_need, quote_name
-from journeysim.answer.wording.phrases import join_all
+from journeysim.answer.wording.phrases import HEADLINES, join_all
 from journeysim.language import _, get_language, join_sentences
 from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import OF_WHOLE_OPTIONS, PARTS, Question
@@ -62,9 +64,14 @@ def answer_questions(
             rows = order_parts(ranking, find_rows(ranking.card, question))
             text = describe_rows(ranking, rows)
             worst = [
-                each.row for best in standings[:1] for each in best.attempts if each.question == question
+                sharpen_row(each)
+                for best in standings[:1]
+                for each in best.attempts
+                if each.question == question
             ]
-            shown = [*{row.key: row for row in (*worst, *rows)}.values()][: MAX_PARTS // len(questions)]
+            shown = [*{row.key: row for row in (*worst, *rows, *worst)}.values()][
+                : MAX_PARTS // len(questions)
+            ]
             leading += _format_rows(ranking, shown)
         if not text:
             absences.append(_explain_absence(ranking, question))
@@ -78,7 +85,15 @@ def answer_questions(
         first, *rest = next(filter(_fits, drafts), drafts[-1])
         sentences = [first, *sentences, *rest]
     elif ranking.options and (ranking.card.proposals or ranking.months):
-        sentences.append(write_choice(ranking))
+        choice = write_choice(ranking)
+        repeats = any({NPV, "break_even_month"} & {*each.figures} for each in questions)
+        if (repeats or not _fits([*sentences[:1], choice])) and ranking.decision.verdict in HEADLINES:
+            names = {
+                "option": quote_name(ranking.subject),
+                "baseline": quote_name(ranking.card.baseline.name),
+            }
+            choice = finish_sentence(_(HEADLINES[ranking.decision.verdict]).format(**names))
+        sentences.append(choice)
     count = 2 if _fits(sentences[:2]) else 1
     notes = dict.fromkeys(
         (*absences, *sentences[count:], *(each for each in usual.notes if each not in sentences))

@@ -6,6 +6,7 @@ import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from journeysim.answer.estimates.gain_sources import find_turning_year
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.short.cells import (
@@ -23,7 +24,7 @@ from journeysim.answer.short.clauses import (
     join_clauses,
 )
 from journeysim.answer.short.ranking import MIN_HOUR_REACH, Ranking
-from journeysim.answer.wording.figures import UNCERTAIN_MARK, quote_name
+from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
 from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import Question
@@ -35,11 +36,13 @@ _PASSED = 0.1
 
 
 def order_parts(ranking: Ranking, rows: Sequence[Row]) -> list[Row]:
-    """Put the part that changes most first or, without options, the worst. Months are spaced out."""
+    """Put the part that changes most first or, by hour or without options, the worst."""
     subject = ranking.subject
     rows = [row for row in rows if row.key.scope != "half_hour" or row.reach >= MIN_HOUR_REACH] or rows
-    if not ranking.options:
-        return sorted(rows, key=lambda row: row.reference * (row.figure.sign or -1))
+    if not ranking.options or (rows and rows[0].key.scope == "half_hour"):
+        return sorted(
+            rows, key=lambda row: (math.isnan(row.reference), row.reference * (row.figure.sign or -1))
+        )
     ranked = sorted(rows, key=lambda row: (not row.is_changed(subject), -abs(row.get_change(subject))))
     if rows and (peak := ranked[0].key.month):
         step = math.ceil(ranking.months / MAX_PARTS)
@@ -58,6 +61,8 @@ def describe_rows(ranking: Ranking, rows: Sequence[Row]) -> str:
 
 def format_level(ranking: Ranking, row: Row, option: str) -> str:
     """Format an option's level for a sentence. An overload leaves a duration without one."""
+    if math.isnan(row.levels[option]):
+        return "-"
     return _("rising") if option in row.rising else format_with_unit(ranking, row, row.levels[option])
 
 
@@ -85,8 +90,10 @@ def _describe_levels(ranking: Ranking, row: Row) -> str:
     names = sorted([*dict.fromkeys(known)][: 1 + _MAX_OPTIONS], key=[*card.definitions].index)
     levels = {name: format_level(ranking, row, name) for name in names}
     unsure = [name for name in names if row.is_visible(name) and name not in row.clear]
+    if len({*levels.values()}) == 1 < len(names) == len(card.options):
+        return _("{metric} is {level} with every option").format(metric=subject, level=levels[names[0]])
     if len(names) > 2:
-        levels |= {name: levels[name] + UNCERTAIN_MARK for name in unsure}
+        levels |= {name: _("perhaps {level}").format(level=levels[name]) for name in unsure}
     return _list_levels(subject, levels, is_unsure=len(names) == 2 and bool(unsure))
 
 
@@ -101,8 +108,8 @@ def _name_whole(ranking: Ranking, row: Row) -> str:
 
 
 def _describe_extremes(ranking: Ranking, rows: Sequence[Row]) -> str:
-    """Name the two worst parts, and claim an order only where chance cannot explain it."""
-    subject, worst = ranking.subject, rows[0]
+    """Name the baseline's two worst parts, and claim an order only where chance cannot explain it."""
+    subject, worst = ranking.card.baseline.name, rows[0]
     to_next, to_best = (
         paired_difference(worst.samples[subject], row.samples[subject]).p for row in (rows[1], rows[-1])
     )
@@ -120,6 +127,10 @@ def _describe_extremes(ranking: Ranking, rows: Sequence[Row]) -> str:
 
 def _describe_changes(ranking: Ranking, rows: Sequence[Row]) -> str:
     subject, (first, *others) = ranking.subject, rows
+    if first.key.scope == "half_hour":
+        text = _("{peak}; with {option}, it is {level}{place}")
+        peak, level = _describe_extremes(ranking, rows), format_level(ranking, first, subject)
+        return text.format(peak=peak, option=quote_name(subject), level=level, place=format_place(first.key))
     if not first.is_changed(subject):
         text = _("{metric} shows no clear change in any part").format(metric=_name_whole(ranking, first))
     elif first.key.month:
@@ -147,8 +158,9 @@ def describe_money(ranking: Ranking, question: Question, rows: Sequence[AnswerRo
             each.name: row.cells[each.name] for each in ranking.options[:_MAX_OPTIONS] or [ranking.result]
         }
         levels = {
-            name: format_sum(ranking, cell.value, is_signed=row.is_change)
-            + UNCERTAIN_MARK * (cell.judgement == "uncertain")
+            name: (_("perhaps {level}") if cell.judgement == "uncertain" else "{level}").format(
+                level=format_sum(ranking, cell.value, is_signed=row.is_change)
+            )
             for name, cell in cells.items()
             if not math.isnan(cell.value)
         }
@@ -163,14 +175,13 @@ def describe_break_even(ranking: Ranking) -> str:
     if account is None or account.npv is None:
         return ""
     gains, month = ranking.card.get_gain_distribution(ranking.result), ranking.result.break_even_month
-    if gains.pays_off and month:
+    if year := find_turning_year(ranking.card, ranking.result, is_clear=False):
+        late = _("pays back only in year {n} (extrapolated)")
+        does = (late if gains.mean < 0 else _("falls behind in year {n} (extrapolated)")).format(n=year)
+    elif month:
         does = _("breaks even in month {n}").format(n=month)
-    elif account.turning_year:
-        does = _("pays back only in year {n} (extrapolated)").format(n=account.turning_year)
     else:
-        does = (
-            _("does not pay back within three years")
-            if gains.is_significant
-            else _("does not clearly pay off")
-        )
+        does = _("does not pay back within ten years (extrapolated)")
+    if not (gains.is_significant or gains.pays_off) or year != account.turning_year:
+        does = _("{does} on average, but that is uncertain").format(does=does)
     return finish_sentence(_("{option} {does}").format(option=quote_name(ranking.subject), does=does))

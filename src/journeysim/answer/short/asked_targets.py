@@ -10,6 +10,7 @@ from journeysim.answer.decision.target_choice import Attempt, Standing, find_nei
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.short.asked_figures import format_level
 from journeysim.answer.short.cells import (
+    format_place,
     name_row,
 )
 from journeysim.answer.short.clauses import (
@@ -20,8 +21,9 @@ from journeysim.answer.short.clauses import (
 )
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.verdict import describe_costs
-from journeysim.answer.wording.figures import quote_name
+from journeysim.answer.wording.figures import format_exclusion, quote_name
 from journeysim.language import _
+from journeysim.utils.units import format_duration
 
 
 def draft_target_verdicts(ranking: Ranking, standings: Sequence[Standing]) -> Iterator[tuple[str, str]]:
@@ -54,8 +56,10 @@ def _choose_opening(ranking: Ranking, best: Standing) -> str:
 
 
 def _describe_attempt(ranking: Ranking, standing: Standing, attempt: Attempt) -> str:
-    row = _sharpen(attempt, standing.option.name)
+    row = sharpen_row(attempt)
     target = format_with_unit(ranking, row, attempt.target)
+    if row.figure.unit == "minutes" and attempt.target == attempt.question.target:
+        target = format_duration(attempt.target)
     target = (_("at least {n}") if attempt.question.direction > 0 else _("at most {n}")).format(n=target)
     close = _("{metric} is {level} (target {target}; too close to be sure)")
     template = close if attempt.is_close else _("{metric} is {level} (target {target})")
@@ -63,24 +67,33 @@ def _describe_attempt(ranking: Ranking, standing: Standing, attempt: Attempt) ->
     return template.format(metric=name_row(ranking, row, as_subject=True), level=level, target=target)
 
 
-def _sharpen(attempt: Attempt, option: str) -> Row:
+def sharpen_row(attempt: Attempt) -> Row:
     """Return the row with one more decimal if its own would round the target, or hide a miss."""
     row, target = attempt.row, round(attempt.target, attempt.row.decimals)
-    hides_miss = attempt.margin < 0 and round(row.levels[option], row.decimals) == target
+    misses = (
+        level for level in row.levels.values() if attempt.question.direction * (level - attempt.target) < 0
+    )
     is_rounded = not isinstance(attempt.question.target, str) and not math.isclose(target, attempt.target)
-    return replace(row, extra_decimals=int(hides_miss or is_rounded))
+    return replace(
+        row, extra_decimals=int(is_rounded or any(round(each, row.decimals) == target for each in misses))
+    )
 
 
 def _describe_neighbour(ranking: Ranking, standing: Standing) -> str:
-    name = standing.option.name
+    card, option, row = ranking.card, standing.option, sharpen_row(standing.worst)
     if not standing.is_met:
         template = _("{option} misses the target with {level}")
     elif standing.is_eligible:
         template = _("{option} meets it too ({level}) but has no cost entered")
-    elif standing.option in ranking.card.proposals:
-        template = _("{option} would meet it ({level}) but is ruled out by its side effects")
-    else:
+    elif option not in card.proposals:
         template = _("{option} meets it with {level}")
-    return template.format(
-        option=quote_name(name), level=format_level(ranking, _sharpen(standing.worst, name), name)
-    )
+    elif option.name in card.exclusions:
+        template = _("{option} would meet it ({level}) but is ruled out ({reason})")
+    elif card.adds_overload(option):
+        template = _("{option} would meet it ({level}) but overloads a team")
+    else:
+        template = _("{option} would meet it ({level}) but serves fewer customers")
+    place = format_place(row.key) if standing.worst.question.part else ""
+    level = _("{figure}{place}").format(figure=format_level(ranking, row, option.name), place=place)
+    reason = format_exclusion(card.exclusions[option.name]) if option.name in card.exclusions else ""
+    return template.format(option=quote_name(option.name), level=level, reason=reason)

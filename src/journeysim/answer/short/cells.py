@@ -7,7 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, SATISFIED_CASES
+from journeysim.answer.estimates.comparison import (
+    BY_WORD_OF_MOUTH,
+    CLOSED_IN_TIME,
+    SUCCESSES_IN_TIME,
+)
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.metric_columns import format_currency, format_part_name, format_scoped_name
@@ -31,6 +35,7 @@ from journeysim.utils.units import WEEKDAYS
 
 _CHANGES = (BY_WORD_OF_MOUTH, "retained_by_word_of_mouth", NPV_BY_WORD_OF_MOUTH, *NPV_PARTS)
 """The metrics that are differences from the baseline."""
+_MIN_WHOLE_AMOUNT = 20
 _NEARLY_ALL = 0.99
 _DAY_NAMES = ("Mondays", "Tuesdays", "Wednesdays", "Thursdays", "Fridays", "Saturdays", "Sundays")
 _PLACES = {
@@ -118,6 +123,12 @@ def _name_base(ranking: Ranking, row: Row) -> str:
     card, key = ranking.card, row.key._replace(metric="queued_fraction")
     if row.base == "visits" and row.figure.base == "queue":
         return _("{place} (all visits)") if ranking.options else "{place}"
+    if (
+        row.figure.name == CLOSED_IN_TIME
+        and card.has_outcomes
+        and SUCCESSES_IN_TIME not in card.baseline.metrics
+    ):
+        return _("{place} (with any outcome)")  # an earlier version did not count the successes in time
     shares = [each.estimates[key].mean for each in card.options if key in each.estimates]
     if not shares and row.base and key.of_all:  # a run of an earlier version
         shares = [compute_queueing_share(each.journey) for each in card.definitions.values()]
@@ -153,6 +164,8 @@ def format_place(key: MetricKey) -> str:
 
 def format_figure(row: Row, level: float) -> str:
     """Format a level as the row's cells show it."""
+    if row.figure.is_money and abs(level) < _MIN_WHOLE_AMOUNT:
+        return f"{level:z.2f}"
     if row.figure.is_money:
         return format_amount(round_amount(level), is_signed=level < 0 or row.key.metric in _CHANGES)
     if row.key.metric in _CHANGES or round(level, row.decimals) < 0:
@@ -166,7 +179,7 @@ def _format_cell(row: Row, option: str) -> Cell:
         return Cell(_("rising"))
     if math.isnan(level):
         return Cell("-")
-    if option in row.mixed and row.key.metric == SATISFIED_CASES:
+    if option in row.mixed and row.figure.link == "satisfaction":
         return Cell(_("other mix"), level)
     if row.is_visible(option) and option not in row.clear:
         return Cell(format_figure(row, level) + UNCERTAIN_MARK, level, "uncertain")

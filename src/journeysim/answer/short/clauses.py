@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from journeysim.answer.estimates.comparison import BACKLOG
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.metric_columns import add_full_stop, format_currency
-from journeysim.answer.short.accounts import round_amount
 from journeysim.answer.short.cells import format_amount, format_figure, format_months, format_place, name_row
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import format_need, quote_name
@@ -73,15 +73,21 @@ def describe_level(ranking: Ranking, row: Row) -> str:
 
 def format_with_unit(ranking: Ranking, row: Row, level: float) -> str:
     """Format a level for a sentence."""
-    if row.figure.is_money:
-        return format_sum(ranking, round_amount(level), is_signed=level < 0)
     figure = format_figure(row, level)
+    if row.figure.is_money:
+        return _add_currency(ranking, figure)
+    if row.key.metric == BACKLOG:
+        return _("{n} files").format(n=figure)
     return _(_UNITS[row.figure.unit]).format(n=figure) if row.figure.unit in _UNITS else figure
 
 
 def format_sum(ranking: Ranking, amount: float, *, is_signed: bool = False) -> str:
     """Format an amount with its currency."""
-    text, currency = format_amount(amount, is_signed=is_signed), format_currency(ranking.card.currency)
+    return _add_currency(ranking, format_amount(amount, is_signed=is_signed))
+
+
+def _add_currency(ranking: Ranking, text: str) -> str:
+    currency = format_currency(ranking.card.currency)
     return f"{text} {currency}".rstrip() if currency.isascii() or text[-1].isdigit() else text + currency
 
 

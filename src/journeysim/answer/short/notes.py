@@ -9,7 +9,7 @@ from dataclasses import replace
 from journeysim.answer.decision.adverse_effects import find_adverse_effects
 from journeysim.answer.decision.records import Finding, Key, Verdict
 from journeysim.answer.estimates.break_even import BreakEven
-from journeysim.answer.estimates.comparison import SATISFIED_CASES, OutputMedium
+from journeysim.answer.estimates.comparison import OutputMedium
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.gain_sources import (
     FROM_KEPT,
@@ -113,11 +113,9 @@ def write_note(ranking: Ranking, kind: str, reader: OutputMedium) -> str:
 
 
 def _describe_mix(ranking: Ranking) -> list[str]:
-    rows = ranking.get_overall(SATISFIED_CASES)
+    rows = ranking.get_overall(ranking.card.satisfaction_metric)
     names = [quote_name(each.name) for each in ranking.options for row in rows if each.name in row.mixed]
-    text = _(
-        "With {option}, only the mix of cases changes: those that end alike are about as satisfied as before."
-    )
+    text = _("With {option}, only the mix of cases changes: each kind is about as satisfied as before.")
     return [text.format(option=join_all(names))] if names else []
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import operator
 import statistics
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property
 
@@ -159,7 +159,11 @@ class Ranking:
         card, metric = self.card, self.decision.metric
         if metric == SUCCESSES_IN_TIME:
             metric = CLOSED_IN_TIME  # whose row shows it
-        elif metric == SERVICE_LEVEL and card.waits_cover_all_visits:
+        elif (
+            metric == SERVICE_LEVEL
+            and card.waits_cover_all_visits
+            and not any(row.judge(self.subject) > 0 for row in self.get_overall(metric))
+        ):
             metric = MEAN_WAIT  # the only row that counts those who are spared a queue
         serves_fewer = card.saves_by_serving_fewer(self.result) or card.turns_customers_away(self.result)
         if serves_fewer and self.result in card.proposals:
@@ -218,6 +222,12 @@ class Ranking:
         if any(row.figure.unit == "days" for row in rows):  # which is how customers notice a backlog
             rows = [row for row in rows if row.key.metric != BACKLOG]
         large = [row for row in rows if row.get_score(subject) >= _LARGE * rows[0].get_score(subject)]
+        satisfied, level = (
+            self.card.get_effect(self.result, each).gain
+            for each in (self.card.satisfaction_metric, SERVICE_LEVEL)
+        )
+        if self.months and abs(satisfied) > 2 * abs(level):  # more than the queues can explain
+            large = [row for row in large if row.figure.link == "journey"] or large
         slight = [
             row
             for row in self.get_overall(RETENTION, GOOD_STORIES, BAD_STORIES)
@@ -254,7 +264,7 @@ class Ranking:
             *self.weakest_steps,
             *self._list_entered_rows(),
         ]
-        needed += self._list_other_groups([*needed, *self.ranked[:1]])
+        needed += self._list_other_groups()
         if not self.options:
             needed += [
                 *self.ranked[: 4 - 2 * len(self.weakest_steps)],
@@ -283,22 +293,23 @@ class Ranking:
         keys = list_entered_keys(self.card.run.scenario)
         return [*filter(has_figures, (self.rows.get(key) or read_row(self.card, key) for key in keys))]
 
-    def _list_other_groups(self, rows: Sequence[Row]) -> list[Row]:
-        """Return the waits of the segments or needs if one of them is favoured, to show who pays for it."""
-        if self.options and changes_priority(self.card, self.result):
-            rows = sorted(self.rows.values(), key=lambda row: -row.get_score(self.subject))
-        for favoured in (row for row in rows if self.options and row.key.scope in ("segment", "need")):
-            if favoured.key.metric == MEAN_WAIT or (
-                favoured.key.scope == "segment" and favoured in self.quoted
-            ):
-                groups = (
-                    row
-                    for key, row in self.rows.items()
-                    if key._replace(name=favoured.key.name) == favoured.key
-                )
-                largest = sorted(groups, key=lambda row: (row is not favoured, -row.reach))
-                return largest[: 1 + _MAX_OTHER_GROUPS] if largest[1:] else []
-        return []
+    def _list_other_groups(self) -> list[Row]:
+        """Return the rows of the segments or needs if an option favours one, to show who pays for it."""
+        waits = [row for row in self.rows.values() if row.key.metric == MEAN_WAIT]
+        favoured = [
+            row
+            for row in (*self.quoted, *self.ranked)
+            if row.key.scope == "segment" and (row in waits or row in self.quoted)
+        ]
+        for name in (each.name for each in self.options if changes_priority(self.card, each)):
+            scores = {row: row.get_score(name) for row in waits if row.key.scope in ("segment", "need")}
+            favoured[:0] = sorted(filter(scores.get, scores), key=scores.__getitem__)[-1:]
+        if not (favoured and self.options):
+            return []
+        first = favoured[0]
+        groups = [row for key, row in self.rows.items() if key._replace(name=first.key.name) == first.key]
+        groups.sort(key=lambda row: (row is not first, -row.reach))
+        return groups[: 1 + _MAX_OTHER_GROUPS] if groups[1:] else []
 
     def _get_story(self, row: Row) -> tuple[str, bool]:
         topic = "staff" if row.figure.link == "staff" else row.key.metric

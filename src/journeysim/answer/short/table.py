@@ -21,8 +21,8 @@ from journeysim.language import _, gettext_noop
 _USUAL_ROWS = 13
 """The length to which a table is filled with top scorers, before the gain is split into its parts."""
 _CUSTOMER_LABELS = {
-    KEPT: gettext_noop("kept (by word of mouth)"),
-    WON: gettext_noop("won (by word of mouth)"),
+    KEPT: gettext_noop("kept (word of mouth's part)"),
+    WON: gettext_noop("won (word of mouth's part)"),
 }
 
 

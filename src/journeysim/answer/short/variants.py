@@ -5,23 +5,26 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
+from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV, SUCCESSES
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import MetricKey, judge_differences
 from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
+from journeysim.answer.short.asked_figures import order_parts
 from journeysim.answer.short.cells import format_figure, name_row
 from journeysim.answer.short.clauses import (
+    Clause,
     finish_sentence,
     format_with_unit,
+    join_clauses,
 )
 from journeysim.answer.short.notes import MAX_NOTES
 from journeysim.answer.wording.figures import quote_name
-from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _
 from journeysim.language.illustration import mark_illustration
-from journeysim.scenario.questions import read_questions
+from journeysim.scenario.questions import OF_WHOLE_OPTIONS, read_questions
 from journeysim.statistics import paired_difference
 
 _MAX_VARIANTS = 4
@@ -32,10 +35,18 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     (name, first), *others = ((each, build_short_answer(runs[each])) for each in [*runs][:_MAX_VARIANTS])
     places = {row.key: at for at, row in reversed([*enumerate(first.rows)])}
     results = (*[NPV] * rank_rows(runs[name]).card.uses_npv, CUSTOMERS, SUCCESSES, MEAN_WAIT)
-    asked = [row.key for row in first.rows if row.is_asked][:1]
+    ranking, questions = rank_rows(runs[name]), read_questions(runs[name].scenario)
+    by_part = (each for each in questions if each.figures[0] not in OF_WHOLE_OPTIONS)
+    asked = [row.key for each in by_part for row in order_parts(ranking, find_rows(ranking.card, each))][:1]
     key = next(filter(places.__contains__, (*asked, *(MetricKey("all", "", each) for each in results))), None)
     added = [
-        replace(row, label="  " + _("under {variant}").format(variant=quote_name(variant)), spare=0)
+        replace(
+            row,
+            label=_("{first}, {second}").format(
+                first=row.label, second=_("under {variant}").format(variant=quote_name(variant))
+            ),
+            spare=0,
+        )
         for variant, answer in others
         for row in [row for row in answer.rows if row.key == key][:1]
     ]
@@ -43,13 +54,25 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     while first.rows[end:] and first.rows[end].label.startswith(" ") and not asked:
         end += 1
     verdict = (conclusion, *first.verdict[:agrees])
-    if asked and first.shown and not any(each.direction for each in read_questions(runs[name].scenario)):
+    if any(each.direction for each in questions):
+        verdict = (
+            _("Under {variant}: {text}").format(variant=quote_name(name), text=first.verdict[0]),
+            conclusion,
+        )
+    elif asked and first.shown:
         verdict = (_compare_variants(runs, asked[0]), conclusion)
-    notes = dict.fromkeys(note for _name, answer in ((name, first), *others) for note in answer.notes)
+    elif questions:
+        verdict = (first.verdict[0], conclusion)
+    notes = [*first.notes]
+    for variant, answer in others:
+        own = (note for note in answer.notes if note not in first.notes)
+        notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
         first,
-        verdict=verdict if first.verdict[0] in verdict else (mark_illustration(verdict[0]), *verdict[1:]),
+        verdict=verdict
+        if first.verdict[0] in "".join(verdict)
+        else (mark_illustration(verdict[0]), *verdict[1:]),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
         notes=(*notes,)[:MAX_NOTES],
         footer=(scope, *first.footer),
@@ -63,21 +86,29 @@ def _compare_variants(runs: Mapping[str, ComparedRun], key: MetricKey) -> str:
     subject, baseline = ranking.subject, ranking.card.baseline.name
     rows = {name: read_row(each.card, key, is_asked=True) for name, each in rankings.items()}
     changes = [
-        _("from {before} to {after} under {variant}").format(
+        _("goes from {before} to {after} under {variant}").format(
             before=format_figure(row, row.reference),
             after=format_with_unit(ranking, row, row.levels[subject]),
             variant=quote_name(name),
         )
+        if row.is_changed(subject)
+        else _("stays about {level} under {variant}").format(
+            level=format_with_unit(ranking, row, row.reference), variant=quote_name(name)
+        )
         for name, row in rows.items()
     ]
     metric = name_row(ranking, next(iter(rows.values())), as_subject=True)
-    text = _("with {option}, {metric} goes {changes}").format(
-        option=quote_name(subject), metric=metric, changes=join_all(changes)
+    text = _("with {option}, {metric} {changes}").format(
+        option=quote_name(subject),
+        metric=metric,
+        changes=join_clauses([Clause(0, each) for each in changes], share_subject=True),
     )
     first, *others = (row.samples[subject] - row.samples[baseline] for row in rows.values())
     is_clear = any(
         each.real for each in judge_differences([paired_difference(first, each) for each in others])
     )
     return finish_sentence(
-        text if is_clear else _("{text} (the variants do not clearly differ)").format(text=text)
+        text
+        if is_clear or not any(row.is_changed(subject) for row in rows.values())
+        else _("{text} (the variants do not clearly differ)").format(text=text)
     )
