@@ -12,6 +12,7 @@ from journeysim.errors import RuleError
 from journeysim.language import lazy_format
 from journeysim.market.network.columns import read_ids
 from journeysim.market.network.graph import Network
+from journeysim.tables import to_polars
 
 
 def list_person_ids(network: Network) -> pl.Series:
@@ -34,8 +35,15 @@ def list_person_ids(network: Network) -> pl.Series:
 
 def order_by_person(network: Network, source: Any, attribute: str | None, default: object) -> NDArray[Any]:
     """Return values that are given by node as an array by person; see `MarketMonth.node_values`."""
-    if attribute is not None:
-        source = dict(source.nodes(data=attribute)) if hasattr(source, "is_multigraph") else source[attribute]
+    if attribute is not None and hasattr(source, "is_multigraph"):
+        source = dict(source.nodes(data=attribute))
+    elif attribute is not None and hasattr(source, "columns"):
+        # An unnamed index may only count the rows, which would give the values to the wrong people.
+        table, index = to_polars(source), source.index.names if hasattr(source, "iloc") else ()
+        keys = [name for name in ("node_id", "id", *index) if name in table.columns]
+        source = dict(zip(table[keys[0]], table[attribute], strict=True)) if keys else {}
+    elif attribute is not None:
+        source = source[attribute]
     pairs = [pair for pair in source.items() if pair[1] is not None] if hasattr(source, "items") else []
     nodes = read_ids(pl.Series([str(node) for node, _value in pairs], dtype=pl.String))
     values = dict(zip(nodes, (value for _node, value in pairs), strict=True))
@@ -43,8 +51,8 @@ def order_by_person(network: Network, source: Any, attribute: str | None, defaul
     if values.keys().isdisjoint(ids):
         raise RuleError(
             lazy_format(
-                "node_values: no node has a value; pass a graph and the name of an attribute, or a "
-                "dictionary with node ids such as {}",
+                "node_values: no node has a value; pass a graph and the name of an attribute, a DataFrame "
+                "with a column id and the name of another, or a dictionary with node ids such as {}",
                 ids[0],
             )
         )

@@ -180,7 +180,8 @@ class MarketMonth(HintsAtAttributes):
 
         Parameters
         ----------
-        source : a networkx graph, or a dictionary, pandas Series or DataFrame indexed by node id.
+        source : a networkx graph, a dictionary or pandas Series by node id, or a DataFrame with the ids in
+            ``node_id``, ``id`` or a named index.
         attribute : the name of the graph's node attribute, or of the DataFrame's column.
         default : the value for people without one. Among numbers, None becomes NaN.
         """
