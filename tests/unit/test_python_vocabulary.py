@@ -17,7 +17,10 @@ from journeysim import InputError, search
 from journeysim.answer.names import EngineName, PlotKind, TableName
 from journeysim.branch import ENGINES
 from journeysim.cli.app import build_app
+from journeysim.errors import JourneySimError, RuleError
 from journeysim.language.python_terms import name_arguments
+from journeysim.market import Network
+from journeysim.market.network.node_ids import order_by_person
 from journeysim.metric_table import FORMER_METRICS
 from journeysim.report.exports import TABLES
 from journeysim.report.figures.overview import _KINDS
@@ -81,6 +84,37 @@ def test_node_attributes_reach_the_right_person(run):
     assert run.stories["recipient_node_id"].mode().to_list() == ["c7"]
 
 
+def test_table_of_people_is_matched_by_id_and_never_by_row_number():
+    network, people = Network.without_ties(3), pl.DataFrame({"id": [2, 0, 1], "age": [62, 60, 61]})
+    frame = people.to_pandas()
+    for table in (people, frame, frame.sort_values("age"), frame.set_index("id").rename_axis("client")):
+        assert order_by_person(network, table, "age", None).tolist() == [60, 61, 62]
+    with pytest.raises(RuleError, match="a column id"):
+        order_by_person(network, frame.rename(columns={"id": "client"}), "age", None)
+
+
+def test_own_and_generated_networks_have_the_same_columns(run):
+    generated = journeysim.run(MAP, market=MARKET, **SMALL)
+    assert generated.stories.columns == run.stories.columns
+    assert generated.network.columns == run.network.columns
+
+
+def test_saved_tables_have_metric_name_only_where_released_runs_do(run, tmp_path):
+    folder = run.save(tmp_path / "run")
+    named = [file.stem for file in folder.rglob("*.parquet") if "metric_name" in pl.read_parquet_schema(file)]
+    assert named == ["summary"]
+    assert journeysim.open_run(folder).differences.equals(run.differences)
+
+
+@pytest.mark.parametrize(
+    "function", [journeysim.run, search.best, search.optimise, search.roster, search.sensitivity]
+)
+@pytest.mark.parametrize(("name", "value"), [("seed", 1.5), ("jobs", 0), ("set", {"staff.teller.count": 2})])
+def test_runs_and_searches_name_a_bad_argument(function, name, value):
+    with pytest.raises(JourneySimError, match=f"^{name}: "):
+        function(_build_scenario(), **{name: value})
+
+
 def test_types_and_completions_list_the_real_names(run):
     assert {*get_args(TableName)} == {*TABLES}
     assert {*get_args(PlotKind)} == {*_KINDS}
@@ -119,6 +153,7 @@ def test_guessed_keys_and_metrics_are_sent_to_their_place(run, name, hint):
             "use journeysim run a --resume, or add --resume",
             "use journeysim run a --resume, or add resume=True",
         ),
+        ("(override with --cost LEVER=VALUE)", '(override with costs={"LEVER": "VALUE"})'),
         ("found a--map", "found a--map"),
     ],
 )
@@ -143,6 +178,7 @@ def test_grid_of_models_equals_variants_and_reopens(tmp_path):
     assert swept.summary.equals(journeysim.compare(MAP, variants, grid=grid, **settings).summary)
     assert journeysim.open_run(swept.folder).to_pandas().equals(swept.to_pandas())
     assert swept.to_pandas().loc[("threshold", "2 tellers"), "market.word_of_mouth.model"] == "threshold"
+    assert "metric_name" not in swept.table.columns  # as released
     assert 'under "threshold"' in str(swept)
     assert "under &quot;threshold&quot;" in journeysim.report.notebook_html(swept)
 

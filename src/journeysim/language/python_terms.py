@@ -31,7 +31,7 @@ _VALUE = r"\d+|[A-Z]{2,}|\w+/\w+|[dmy]{3}|day|month|percent|remaining|lost|cumul
 _TERMS = re.compile(
     r"(?P<command>\b(?:journeysim|dask)\s+[a-z-]+\s[^,;`\n，；。]*)"
     r"|(?P<origin>^--set\s(?=[^\n]*?: ))"
-    rf"|--(?P<mapping>column|set)\s+(?P<settings>(?:{_SETTING})(?:\s+--(?P=mapping)\s+(?:{_SETTING}))*)"
+    rf"|--(?P<mapping>column|cost|set)\s+(?P<settings>(?:{_SETTING})(?:\s+--(?P=mapping)\s+(?:{_SETTING}))*)"
     r"|--table\s+(?P<table>[a-z-]+)"
     r"|(?<![a-zA-Z0-9/-])--(?P<flag>[a-z-]+)"
     rf"(?:\s+(?P<value>{_VALUE})\b|(?P<place>(?=(?: \S+)?: )|(?<=--vary)))?",

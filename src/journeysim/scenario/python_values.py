@@ -95,7 +95,9 @@ def build_document(scenario: Mapping[str, Any]) -> Document:
     return Document(data | {"journey": plan.data}, "", plan.folder, marks, attached=attached)
 
 
-def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | Patch, ...]:
+def convert_changes(
+    changes: object, attached: dict[str, bytes], argument: str = "changes"
+) -> tuple[str | Patch, ...]:
     """Convert changes given as Python objects to a tuple of `Patch` objects or strings.
 
     Any network files are added to ``attached``.
@@ -107,11 +109,11 @@ def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | 
     """
     if isinstance(changes, Mapping):
         written = convert_settings(changes, attached)
-        return tuple(build_patches(written, "changes"))
+        return tuple(build_patches(written, argument))
     listed = tuple(changes) if isinstance(changes, Iterable) and not isinstance(changes, str) else (changes,)
     if not all(isinstance(each, str) for each in listed):
         problem = "a mapping of paths to values is required"
         raise InputError.at(
-            "changes", problem, preview_value(listed), 'for example {"staff.tellers.count": 5}'
+            argument, problem, preview_value(listed), 'for example {"staff.tellers.count": 5}'
         )
     return listed

@@ -53,7 +53,7 @@ def apply_arguments(
         if isinstance(changes, Mapping):
             return what_if(given, options, set=changes, **settings)
         scenario = what_if(given, options, **settings)
-        return _add_changes(scenario, changes) if changes else scenario
+        return _replace_settings(scenario, {}, changes) if changes else scenario
     if options is not None:
         raise InputError.at(
             "options",
@@ -88,7 +88,7 @@ def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapp
 
 def _replace_settings(scenario: Scenario, settings: Mapping[str, Any], changes: Changes = ()) -> Scenario:
     """Reload a scenario with new values for some of its top-level keys, and any further changes."""
-    source = _extend_source(_get_source(scenario), changes)
+    source = _extend_source(_get_source(scenario), changes, "set")
     attached, problems = dict(source.document.attached), list[Problem]()
     given = {"scenario": scenario.name, **convert_settings(settings, attached)}
     adopted = adopt_names(Document(given, ""), problems)
@@ -121,12 +121,12 @@ def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
 
     See `Scenario.patched`.
     """
-    return _reload(scenario, _extend_source(_get_source(scenario), changes))
+    return _reload(scenario, _extend_source(_get_source(scenario), changes, "changes"))
 
 
-def _extend_source(source: ScenarioSource, changes: Changes) -> ScenarioSource:
+def _extend_source(source: ScenarioSource, changes: Changes, argument: str) -> ScenarioSource:
     attached = dict(source.document.attached)
-    added = convert_changes(changes, attached)
+    added = convert_changes(changes, attached, argument)
     paths = [parse_change(change).parts for change in added]
     remaining = [change for change in source.changes if parse_change(change).parts not in paths]
     document = replace(source.document, attached=attached)

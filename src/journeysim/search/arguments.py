@@ -8,10 +8,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from journeysim.answer.finished_run import check_arguments
 from journeysim.errors import InputWarning
 from journeysim.journey import Journey
 from journeysim.running import Execution
-from journeysim.scenario import Scenario
+from journeysim.scenario import Scenario, apply_arguments
 from journeysim.scenario.python_values import Changes
 from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING
 
@@ -20,11 +21,12 @@ def prepare_search(
     scenario: Scenario | Journey | str | Path, changes: Changes, execution: Execution, **settings: Any
 ) -> tuple[Scenario, Execution]:
     """Load a scenario with its changes, and put the settings that are not None into the execution."""
+    check_arguments(settings.get("replications"), settings.get("seed"), settings.get("jobs"))
     given: dict[str, Any] = {
         key: (Path if key == "out" else int)(value) for key, value in settings.items() if value is not None
     }
     loaded = execution.prepared(scenario, with_variants=True)
-    loaded = loaded.patched(changes) if changes else loaded
+    loaded = apply_arguments(loaded, None, {"set": changes}) if changes else loaded
     if loaded.variants:
         warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=4)
     return replace(loaded, variants=()), replace(execution, **given)

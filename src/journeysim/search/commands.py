@@ -1,4 +1,4 @@
-"""The searches under the names of their commands, with the commands' defaults."""
+"""The searches under the names of their commands."""
 
 # ruff: noqa: A002 -- ``set`` is the scenario's key
 
