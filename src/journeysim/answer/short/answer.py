@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
@@ -14,7 +13,6 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.short.asked import Opening, answer_questions
 from journeysim.answer.short.cells import AnswerRow
-from journeysim.answer.short.clauses import MAX_WORDS
 from journeysim.answer.short.notes import write_footer, write_notes
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import build_table
@@ -95,7 +93,7 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
     if questions := [each._replace(direction=0) if saved else each for each in read_questions(run.scenario)]:
         opening = answer_questions(ranking, questions, opening, reader)
     return ShortAnswer(
-        verdict=_admit_guesses(run, opening.verdict),
+        verdict=(mark_illustration(opening.verdict[0], run.scenario.spoken()), *opening.verdict[1:]),
         baseline=card.baseline.name,
         options=tuple(option.name for option in card.others),
         shown=tuple(option.name for option in ranking.options),
@@ -106,13 +104,6 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
         if Finding.of("define_outcomes") in ranking.decision.reasons
         else (),
     )
-
-
-def _admit_guesses(run: ComparedRun, verdict: tuple[str, ...]) -> tuple[str, ...]:
-    """Mark a verdict that rests on guesses, leaving out its second sentence if only that makes room."""
-    marked = (mark_illustration(verdict[0], run.scenario.spoken()), *verdict[1:])
-    before, after = (len(re.sub('".*?"', "name", " ".join(each)).split()) for each in (verdict, marked))
-    return marked[:1] if before <= MAX_WORDS < after else marked
 
 
 def _load_saved_sentences(run: ComparedRun) -> tuple[str, ...]:
