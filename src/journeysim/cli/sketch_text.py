@@ -8,7 +8,7 @@ from journeysim.journey.sketches.kinds import name_loss
 from journeysim.journey.sketches.plan import Plan, is_unknown
 from journeysim.journey.sketches.waits import format_duration
 from journeysim.language import _, gettext_noop, join_with_commas, translate_lazy, translate_plural
-from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
+from journeysim.tables.sketches.model import Link, Note, Step
 from journeysim.utils.text_tables import format_labelled, measure_display_width, pad, truncate
 
 _EXCERPT_WIDTH = 60
@@ -36,7 +36,10 @@ def format_reading(plan: Plan, file_name: str) -> str:
     sections = {
         _("Stages"): [_join(stages)] * bool(stages),
         _("Delays"): [
-            _label(f"{step.name} → {link.to.name}", _describe_duration(link.delay))
+            _label(
+                f"{step.name} → {link.to.name}",
+                _mark(format_duration(link.delay), is_guess=link.delay.is_guess),
+            )
             for step in steps
             for link in step.links
             if link.to and link.delay
@@ -90,10 +93,6 @@ def _mark(text: str, *, is_guess: bool) -> str:
     return _("{} ({})").format(text, _("guess")) if is_guess else text
 
 
-def _describe_duration(duration: WrittenDuration) -> str:
-    return _mark(format_duration(duration), is_guess=duration.is_guess)
-
-
 def _tabulate_boxes(plan: Plan) -> list[str]:
     boxes = dict.fromkeys([*plan.sketch.boxes, *plan.sketch.steps])
     rows = [(_("Box"), _("Kind"), _("Who"), _("Time"))]
@@ -111,11 +110,12 @@ def _describe_box(plan: Plan, box: Step) -> tuple[str, str, str]:
     kind = mark(_(_KINDS[box.kind])) if box.kind else _("Not used").lower()
     if box.kind in (None, "event", "ending", "marker") or not box.duration:
         return kind, "-", "-"
+    time = box.wait_before if box.wait_before and not box.duration.minutes else box.duration
     who = _join(plan.staff[box] or box.actors or ()) or ("" if box.kind == "software" else _("customer"))
     return (
         kind,
         mark(truncate(who, _ACTOR_WIDTH)),
-        mark(format_duration(box.duration), is_guess=box.duration.is_guess),
+        mark(format_duration(time), is_guess=time.is_guess),
     )
 
 

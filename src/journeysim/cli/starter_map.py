@@ -35,8 +35,8 @@ from journeysim.journey import (
     parse_leniently,
     parse_spans,
 )
-from journeysim.journey.schema.guesses import render_guesses
-from journeysim.journey.sketches.map_text import iter_marked_values, render_sketch, render_sketch_options
+from journeysim.journey.schema.guesses import name_rule, render_guesses
+from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
 from journeysim.journey.sketches.plan import Plan, plan_map
 from journeysim.journey.yaml.other_formats import refuse_bpmn
 from journeysim.language import (
@@ -253,7 +253,7 @@ def write_branch(
             "all day\n\nRun it:  {command}"
         )
         text = render_map(name, branch, customers)
-        text += render_guesses(_iter_values(text + section, guessed))
+        text += render_guesses(_iter_guesses(text + section, guessed))
         _write_files(
             folder, text, render_what_if(branch, section), summary, when=format_extra_shift_time(branch)
         )
@@ -277,17 +277,22 @@ def _write_sketch(folder: Path, name: str, file: Path, plan: Plan, *, market: bo
     summary = _(
         "{map}    your steps, with every guess marked\n{what_if}   a first what-if\n\nRun it:  {command}"
     )
-    text += render_guesses([*iter_marked_values(text), *_iter_values(text + section, guessed)])
+    text += render_guesses(_iter_guesses(text + section, guessed))
     make_folder(folder)
     _write_files(folder, text, render_sketch_options(plan, section), summary)
 
 
-def _iter_values(text: str, patterns: Sequence[str]) -> Iterator[tuple[str, Any]]:
-    """Yield the paths in a YAML text that match any of some patterns, each with its value."""
+def _iter_guesses(text: str, patterns: Sequence[str]) -> Iterator[tuple[str, Any]]:
+    """Yield the path and value of each key that begins a line marked as guessed, or matches a pattern."""
     document = parse_leniently(text, "")[0]
-    for loc in document.marks:
-        path = join_path(*map(str, loc))
-        if any(fnmatchcase(path, pattern) for pattern in patterns):
+    keys = [loc for loc in document.marks if loc and isinstance(loc[-1], str)]
+    outermost = {document.where_key(loc).line: loc for loc in sorted(keys, key=len, reverse=True)}
+    marked = {outermost.get(n) for n, line in enumerate(text.split("\n"), 1) if f"  # {_('guessed')}" in line}
+    for loc in keys:
+        path = join_path(
+            *(key if isinstance(key, str) else name_rule(get_nested(document.data, loc[:4])) for key in loc)
+        )
+        if loc in marked or any(fnmatchcase(path, pattern) for pattern in patterns):
             yield path, get_nested(document.data, loc)
 
 

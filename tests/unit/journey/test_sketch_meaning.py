@@ -263,6 +263,9 @@ def test_only_staff_work_takes_an_employee(text, staff):
         ("Ask --> Sign & Reject\nReject --> Write --> End", ["Reject"]),
         ("Ask --> Sign & Failed\nFailed --> Mend --> A[Card issued]", []),
         ("Ask --> A[Cancel the card]", []),
+        ("Ask --> Grant & Refuse --> A[Notify the guest] --> B[Case closed] --> End", ["Refuse"]),
+        ("申请 --> 放款 & 驳回 --> 归档", ["驳回"]),
+        ("Ask --> Sign & Failed --> Pay", []),
         ("申请 --> 不予受理", ["不予受理"]),
     ],
 )
@@ -316,3 +319,40 @@ def test_the_what_if_improves_only_what_the_sketch_shows(chart, change):
     options = render_sketch_options(plan_map(read(chart), ()), "")
     assert change in options
     assert options.count("set:") == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "kinds"),
+    [
+        (
+            "A[Order received] --> B[ID checked] --> 自动核额 --> 开卡成功 --> End",
+            "event staff software ending",
+        ),
+        ("Step|Who|Minutes\n等级评定|Nurse|3\nWait for the result|Nurse|20", "staff wait"),
+        ("Step|Frontstage\nLooks around|App shows the prices", "customer"),
+        ("A[DocuSign sends a link] --> 核心系统记账", "software software"),
+    ],
+)
+def test_the_kinds_of_boxes(text, kinds):
+    assert [step.kind for step in plan_map(read(text), ()).sketch.steps] == kinds.split()
+
+
+def test_written_waits_are_felt_as_waits():
+    text = render("Step|Who|Minutes\nQueue|Me|15\nFill in a form|Me|3\nTest|Nurse|5\nAwait the result|Me|20")
+    points = parse_journey(text).touchpoints
+    assert list(points) == ["Fill in a form", "Test", "Await the result"]
+    assert "Observed wait: '15 min'" in text
+    assert points["Await the result"].lane == "back"
+
+
+@pytest.mark.parametrize(("feeling", "is_felt"), [(4, False), (3, True)])
+def test_no_impatience_is_guessed_against_good_ratings(feeling, is_felt):
+    text = render(f"Step|Who|Wait before|Feeling\nAsk|Clerk||5\nPay|Clerk|2 days|{feeling}")
+    assert ("acceptable_wait" in text) == is_felt
+
+
+def test_files_that_fall_due_together_cause_no_queue():
+    rows = "Ask|Clerk|10||\nAssess|Analyst|5|3 days|Back office\nSign|Clerk|30||"
+    journey = parse_journey(render(f"Step|Who|Minutes|Wait before|Channel\n{rows}"))
+    run = journeysim.run(journey, days=5, replications=1, jobs=1)
+    assert run[next(iter(run))]["wait_mean_min"] < 2

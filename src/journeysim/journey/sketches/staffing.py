@@ -11,8 +11,8 @@ from journeysim.tables.sketches.model import list_reachable
 _RATES_PER_HOUR, _USUAL_PER_HOUR = range(4, 31), 15
 _USUAL_LOAD, _MAX_LOAD = 2, 100
 """The number of employees whom the arrivals keep busy in the busiest group, if possible and at most."""
-_CALM_WAIT_MIN, _CALM_PEAK_WAIT_MIN = 0.25, 1.5
-"""A customer's total wait in a single visit, and in a journey of several on its busiest days."""
+_CALM_WAIT_MIN, _CALM_PEAK_WAIT_MIN, _FILE_WAIT_MIN = 0.25, 1.5, 30
+"""A customer's total wait in a single visit and on a longer journey's busiest days, and a file's wait."""
 _PEAK_FACTOR = 2
 """How much busier a step can be after a delay, because those due at night or at weekends come together."""
 _VARIABILITY = 0.625
@@ -38,7 +38,27 @@ def guess_staffing(plan: Plan) -> tuple[float, dict[str, int]]:
         return round(shortfall, 1), abs(per_hour - min(_USUAL_LOAD / busiest_h, _USUAL_PER_HOUR))
 
     per_hour = min(min(_RATES_PER_HOUR, key=measure_misfit), float(f"{_MAX_LOAD / busiest_h:.1g}"))
-    return per_hour, {group: _size_group(each, per_hour)[0] for group, each in loads.items()}
+    return per_hour, {
+        group: _size_group(each, per_hour)[0] + _count_reserve(plan, group) for group, each in loads.items()
+    }
+
+
+def _count_reserve(plan: Plan, group: str) -> int:
+    """Return the extra employees with whom a group keeps pace with one colleague in the back office.
+
+    A day's delayed files fall due together, so their customers come as fast as the files are finished.
+    """
+    delayed = (link.to for step in plan.sketch.steps for link in step.links if link.delay and link.to)
+    loads = (
+        sum(
+            get_minutes(step) / max(get_minutes(file), 1)
+            for step in list_reachable(link.to for link in file.links if link.to and not link.delay)
+            if group in plan.staff[step] and not (step.is_back_office or step.queue_min)
+        )
+        for file in list_reachable(delayed)
+        if file.is_back_office and plan.staff[file] not in ((), (group,))
+    )
+    return min(round(max(loads, default=0)), _MAX_LOAD)
 
 
 def _measure_workloads(plan: Plan) -> dict[str, _Workload]:
@@ -57,7 +77,8 @@ def _measure_workloads(plan: Plan) -> dict[str, _Workload]:
         shown_min = sum(count * step.queue_min for step, count in own.items())
         # A step that few customers reach must be calm for them too.
         share = min(sum(own.values()), 1 / len(plan.groups))
-        loads[group] = _Workload(work_min, shown_min or calm_min * share, shown_min > 0)
+        aim_min = _FILE_WAIT_MIN if all(step.is_back_office for step in own) else calm_min * share
+        loads[group] = _Workload(work_min, shown_min or aim_min, shown_min > 0)
     return loads
 
 

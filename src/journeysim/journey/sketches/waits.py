@@ -12,11 +12,13 @@ from journeysim.language import _, lazy_format, translate_plural
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.model import Link, Note, Sketch, Step, WrittenDuration, add_durations
 from journeysim.tables.sketches.subjects import find_subject
+from journeysim.tables.sketches.values import score_feelings
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
 _TIME_BY_KIND = {
     "event": WrittenDuration(0),
+    "marker": WrittenDuration(0),
     "ending": WrittenDuration(0),
     "software": WrittenDuration(0.5, is_guess=True),
 }
@@ -33,8 +35,9 @@ def settle_waits(sketch: Sketch, staff: Staff) -> None:
     """Leave the waits for staff to the simulation, and make the others delays on the links."""
     served = {step for step in sketch.steps if staff[step] and not step.is_back_office}
     for step in [] if sketch.is_export else [*sketch.steps]:
-        following = next((link.to for link in step.links if link.to in served - {step}), None)
-        if following and _is_wait_for(step, following, staff):
+        is_wait = step.kind == "wait" or (not staff[step] and words.is_queueing(step.name))
+        is_away = step.is_back_office or (step.duration and step.duration.minutes >= MINUTES_PER_DAY)
+        if is_wait and not is_away and (following := _find_awaited(step, served)):
             _hand_over_wait(sketch, step, following)
     for step in sketch.steps:
         _take_out_queues(sketch, step, served)
@@ -43,15 +46,12 @@ def settle_waits(sketch: Sketch, staff: Staff) -> None:
         _move_waits_to_links(sketch, step)
 
 
-def _is_wait_for(step: Step, following: Step, staff: Staff) -> bool:
-    """Return whether the customer does nothing in a step but wait, for less than a day."""
-    if step.is_back_office or (step.duration and step.duration.minutes >= MINUTES_PER_DAY):
-        return False
-    if step.kind == "wait" or words.WAITING.search(
-        step.name
-    ):  # the row can name the staff for whom the customer waits
-        return staff[step] in ((), staff[following])
-    return not staff[step] and words.is_queueing(step.name)
+def _find_awaited(wait: Step, served: set[Step]) -> Step | None:
+    """Return the step with staff that follows a wait, even if the customer first fills in a form, say."""
+    links = [*wait.links]
+    for own in (link.to for link in wait.links if link.to and link.to.kind == "customer"):
+        links += [link for link in own.links if not link.delay and words.ALONE.search(own.name)]
+    return next((link.to for link in links if link.to in served), None)
 
 
 def _note_queue(sketch: Sketch, step: Step, wait: WrittenDuration | None) -> WrittenDuration | None:
@@ -84,12 +84,12 @@ def _merge_into(sketch: Sketch, row: Step, following: Step) -> None:
     delay = add_durations(row.wait_before, row.queue_wait, row.wait_after, onward.delay)
     for step in sketch.steps:
         step.links = [
-            replace(link, to=following, delay=add_durations(link.delay, delay)) if link.to is row else link
+            replace(link, to=onward.to, delay=add_durations(link.delay, delay)) if link.to is row else link
             for link in step.links
         ]
     if row is sketch.steps[0]:
         following.wait_before = add_durations(following.wait_before, delay)
-        sketch.steps.sort(key=lambda step: step is not following)
+        sketch.steps.sort(key=lambda step: step is not onward.to)
     sketch.steps.remove(row)
     if feeling := row.texts.pop("feeling", ""):
         felt = _("Feeling in the queue: {}").format(feeling)
@@ -170,7 +170,8 @@ def guess_acceptable_days(sketch: Sketch, step: Step, link: Link) -> int | None:
     """Return the wait that customers accept after a step, or None unless a wait of days begins there.
 
     Assumption: they accept halfway between a week and the mean wait until their next contact. The longest
-    wait is thus the worst, but never so overdue that shortening it would go unnoticed.
+    wait is thus the worst, but never so overdue that shortening it would go unnoticed. In a sketch
+    whose ratings are all 4 or 5, nobody minds the waits.
     """
     if step.is_back_office or link.to is None:
         return None
@@ -179,7 +180,9 @@ def guess_acceptable_days(sketch: Sketch, step: Step, link: Link) -> int | None:
         files = [each for each in sketch.steps if each.is_back_office]
         delays = [sum((way.share or 0) * _count_calendar_days(way) for way in each.links) for each in files]
         days += float(count_passages(files, link.to) @ delays)
-    return round((days + _USUAL_WAIT_DAYS) / 2) if days >= 1 else None
+    feelings = score_feelings([each.texts.get("feeling", "") for each in sketch.steps] if days >= 1 else [])
+    worst = min((feeling for feeling, _is_guess in feelings if feeling), default=0)
+    return round((days + _USUAL_WAIT_DAYS) / 2) if days >= 1 and worst < 4 else None
 
 
 def _count_calendar_days(link: Link) -> float:

@@ -18,7 +18,6 @@ from journeysim.tables.sketches.model import (
     Note,
     Sketch,
     Step,
-    WrittenDuration,
     add_durations,
     list_reachable,
     name_lines,
@@ -70,7 +69,6 @@ _MAX_STATEMENT_LINES = 8
 _MAX_FOLDED_LINKS = 20
 _MAX_NODES = 1000
 """The size from which a chart is not worked through, because it has too many steps in any case."""
-_INSTANT = WrittenDuration(0)
 
 
 def read_flowchart(
@@ -342,7 +340,7 @@ class _Chart:
         self.sketch.guesses.append(
             Note(", ".join(node.name for node in entries), "", lazy_format("customers begin at any of these"))
         )
-        return Step(_("Start"), (), _INSTANT, kind="marker", links=[*map(Link, entries)])
+        return Step(_("Start"), (), kind="marker", links=[*map(Link, entries)])
 
 
 def _list_loose_ends(group: list[Step], arrows: list[tuple[list[Step], list[Step]]]) -> list[Step]:
@@ -381,13 +379,9 @@ def _is_marker(node: Step) -> bool:
 def _fold_ends_and_markers(nodes: list[Step]) -> None:
     """Make the ends and markers after the first node instant, and remove those that links can replace."""
     for node in nodes[1:]:
-        # Those who are served and those who are turned away can leave through the same box.
-        is_shared = sum(link.to is node for source in nodes for link in source.links) > 1
-        is_exit = node.shape == "terminal" or words.LEAVING.search(node.name)
-        is_neutral = not (words.LOSS.search(node.name) or words.SUCCESS.search(node.name))
-        is_end = not node.links and (words.END.fullmatch(node.name) or (is_shared and is_exit and is_neutral))
+        is_end = not node.links and words.END.fullmatch(node.name)
         if (is_end or _is_marker(node)) and not node.duration:
-            node.duration, node.actors, node.kind = _INSTANT, (), "ending" if is_end else "marker"
+            node.actors, node.kind = (), "ending" if is_end else "marker"
             if _fold(node, nodes):
                 nodes.remove(node)
 
@@ -396,7 +390,7 @@ def _skip_start(nodes: list[Step]) -> list[Step]:
     """Make an opening start or marker instant, and return the nodes without it if it merely leads on."""
     first = nodes[0]
     if words.START.fullmatch(first.name) or _is_marker(first):
-        first.duration, first.actors, first.kind = _INSTANT, (), "marker"
+        first.duration, first.actors, first.kind = None, (), "marker"
         first.name = _("Start") if first.shape == "dot" else first.name
         only, *others = first.links or [Link(None)]
         if only.to and not (others or only.delay or only.label or first in list_reachable([only.to])):

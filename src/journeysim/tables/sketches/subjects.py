@@ -14,7 +14,7 @@ _VERB = (
     "|make|meet|notif[yi]|offer|open|order|pack|pay|perform|pick|prepare|prescribe|present|print|process"
     "|provide|read|receive|recommend|record|register|reject|repair|request|review|run|save|scan|schedule"
     "|search|seat|see|select|send|serve|set|show|sign|submit|take|tell|update|upload|validate|verif[yi]|view"
-    "|visit|wait|welcome|write)"
+    "|value|visit|wait|welcome|write)"
 )
 COMMAND = re.compile(rf"{_VERB}(e?s)?\b(?![- ](in |out )?(\w+ed|complete|cent(er|re)|desk)\b)", re.IGNORECASE)
 """The start of "Check customer records", which has no subject, unlike "Order confirmed" or "Help desk"."""
@@ -32,7 +32,7 @@ _CHINESE_SUBJECT = re.compile(
     "(?!联系|等|通知|提交|登录|进入|打开|录入|选择|分配|呼叫|咨询(?![师员])|预约|前往|使用|通过|[找向到与和请在去转见])"
     "(?:(?:客户(?=经理|专员|服务)|(?!客户|用户|顾客|患者))[^\\W向到与和给在至的]{0,5}?"
     f"(?:柜员机|取号机|{words.CHINESE_TITLES}|系统|(?<![全内外局])部门?(?!分))(?:人员|专员|经理|主管)?"
-    "|银行(?!卡|流水|账)|前台|网点|客户|顾客|用户|患者|病人|申请人|借款人)"
+    "|银行(?!卡|流水|账)|财务(?!报|状|规|分析)|前台|网点|客户|顾客|用户|患者|病人|申请人|借款人)"
     "(?!信息|资料|身份|需求|端|满意|回访|识别)"
 )
 _PARTNER = re.compile(
@@ -60,7 +60,9 @@ def _is_subject(name: str, verb: str) -> bool:
     """Return whether some words act. An unknown job, such as Valuer, needs a known verb."""
     if COMMAND.match(name) or _NO_ACTOR.search(name) or re.search(r"[^\w &/-]", name):
         return False
-    if not (words.is_actor(name) or re.search(r"(?i)\b(kiosk|atm|machine)$", name)):
+    if not (
+        words.is_actor(name) or words.PRODUCT.search(name) or re.search(r"(?i)\b(kiosk|atm|machine)$", name)
+    ):
         return bool(words.PERSON.search(name) and re.fullmatch(f"{_VERB}e?s", verb))
     is_plural = re.search(r"(?i)(s|staff|team|^i)$", name) and re.fullmatch(_VERB, verb)
     return bool(is_plural) or verb in (":", "will") or (verb.endswith("s") and not _NO_VERB.fullmatch(verb))

@@ -49,7 +49,7 @@ TITLES = (
 CHINESE_TITLES = "员工|(?<![会成])[员員]|[师師岗]|经理|主管|医生|护士|客服|顾问|保安|行长"
 JOB = _compile(
     f"{TITLES}|team|crew|reception|desk|department|(back|front)[- ]?office|front[- ]?stage|bank"
-    "|branch|support|sales|compliance"
+    "|branch|support|sales|compliance|customer (service|care)"
     "|atendente|berater(in)?|mitarbeiter(in)?|sachbearbeiter(in)?|conseiller",
     f"{CHINESE_TITLES}|部门?|柜台|[前后]台|团队|中心|银行|网点",
     _LAST_WORD,
@@ -103,6 +103,15 @@ RESULT = re.compile(
     re.IGNORECASE,
 )
 """The end of a state's name, such as "Account opened"."""
+STATE = _compile(r"(?<=\w )(received|complete|successful)$", "(?<![核查认])(成功|完[成毕])$")
+"""The end of a name that is no work even in the middle of a journey, unlike "ID checked"."""
+CLOSING = _compile(
+    r"notif(y|ie|ied|ication)|inform(ed)?|archived?|(case|file|ticket) closed"
+    "|closes? (the )?(case|file|ticket)",
+    "通知|告知|归档|结案",
+)
+"""What is done at the end of a case, whether it was won or lost."""
+AUTOMATIC = _compile("^(ai|automat(ic|ed|ically))|^auto(?=-)", "^自动(?!.*机)")
 JOURNEY_TITLES = (
     _compile("journey|blueprint", "旅程|蓝图"),
     _compile("(customer|user|patient|client) (flow|process|experience)", "(客户|用户|办理|业务|服务)流程"),
@@ -113,7 +122,7 @@ CHANNEL = _compile(
     "线上|线下|网站|官网|网银|手机银行|小程序|微信|短信|电话|网点|门店|后台",
 )
 BACK_OFFICE = _compile("back[- ]?(office|stage)|behind the scenes", "[后後][台臺]|幕后")
-WAITING = _compile("^a?wait(ing)?|^delay", "^等")
+WAITING = _compile("^a?wait(ing)?(?![- ]list)|^delay(?! noti)", "^等(?![级额])")
 QUEUEING = re.compile(
     r"\b((joins? (the |a )?)?queu(es?|e?ing)(?!.*(ticket|number))|((stand|get)s? )?in line"
     r"|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
@@ -127,7 +136,7 @@ END = _compile("ende?|stop|finish(ed)?|done|exit|leave", "[结結]束|终点|完
 LOSS = _compile(
     r"(declin|reject|refus|cancel|abandon|expir)\w*|denied|den(y|ie|ial)|fail(ed|ure)?"
     r"|gives? up|drops? (out|off)"
-    r"|(?<!cash )(?<!money )(?<!funds )withdrawn|withdraws?(?=$| (the )?(application|claim|request))"
+    r"|(?<!cash )(?<!money )(?<!funds )withdrawn|withdraws?(?=$| (the )?(application|claim|request|compl))"
     r"|(turn|sen[dt])\w* (\w+ ){0,2}(away|home|down)|walks? (away|out)$"
     r"|(come|call|return|tr[yi])\w* (back |again )?(later|tomorrow)"
     r"|another (day|bank|branch)|elsewhere|leaves? (without|angry|unserved|empty)|cannot|can't|unable|sorry"
