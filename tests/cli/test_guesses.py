@@ -62,6 +62,7 @@ def test_confirming_keeps_the_saved_run_and_ends_the_illustration(file):
         folders.add(run.folder)
         assert recommend_option(saved).sentences[0].startswith("(Illustration") == is_guessed
         assert ("示意" in describe_guesses(saved.scenario.spoken("zh"))) == is_guessed
+        assert ("(Illustration" in (run.folder / "result.json").read_text("utf-8")) == is_guessed
         drawn = str(journeysim.report.draw_journey(saved).findobj(Text))
         assert ("Illustration only" in drawn) == ("min?" in drawn) == is_guessed
         assert ("Illustration" in journeysim.report.wait_by_time(saved).get_suptitle()) == is_guessed
