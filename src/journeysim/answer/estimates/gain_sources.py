@@ -70,13 +70,19 @@ def find_main_sources(card: Scorecard, option: OptionResult) -> dict[str, float]
 
 
 def split_npv(card: Scorecard, option: OptionResult) -> dict[str, float]:
-    """Return the parts of an NPV that are not 0, rounded like the NPV and so that they add up to it."""
+    """Return the parts of an NPV that are not 0, rounded so that they add up to the rounded NPV."""
     if not (parts := _list_sources(card, option)):
         return {}
     parts[FROM_COSTS] = _get_gain(card, option, NPV) - sum(parts.values())
     spread = card.get_gain_distribution(option).spread
-    step = 10 ** -spread.choose_digits(spread.mean)
-    return _round_to_total(parts, spread.round_to_precision().mean, step)
+    total, largest = spread.round_to_precision().mean, max(1.0, *map(abs, parts.values()))
+    step = 10 ** min(-spread.choose_digits(spread.mean), max(math.floor(math.log10(largest)) - 1, 0))
+    # The uncertain parts share the rounding of the total, so that a known cost stays recognisable.
+    gap, weights = total - spread.mean, {name: abs(amount) for name, amount in parts.items()}
+    if abs(gap) < (sum(weights.values()) - weights[FROM_COSTS]) / 4:
+        weights[FROM_COSTS] = 0.0
+    rate = gap / (sum(weights.values()) or 1.0)
+    return _round_to_total({name: parts[name] + rate * weights[name] for name in parts}, total, step)
 
 
 def _round_to_total(parts: Mapping[str, float], total: float, step: float) -> dict[str, float]:
