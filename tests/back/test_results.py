@@ -12,6 +12,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+from tests.back.test_scenario_results import update_scenario_results
 from tests.conftest import ROOT
 
 import journeysim
@@ -92,3 +93,4 @@ def update_frozen_results() -> None:
 
 if __name__ == "__main__":
     update_frozen_results()
+    update_scenario_results()
