@@ -35,8 +35,6 @@ from journeysim.journey.yaml.editor import (
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.units import WEEKDAYS, format_time
 
-_ROSTER_KEYS = ("count", "shifts", "absent")
-
 
 def clear_planned_days(
     journey: Journey, group: str, planned: Collection[str]
@@ -160,7 +158,7 @@ def replace_rosters(
             continue
         column = None if node.flow_style else node.value[0][0].start_mark.column
         was, now = data["staff"][name.value], groups[name.value]
-        changed = [key for key in _ROSTER_KEYS if was.get(key) != now.get(key)]
+        changed = [key for key in StaffGroup.list_keys("roster", "absence") if was.get(key) != now.get(key)]
         new = _format_roster({key: now[key] for key in changed if key in now}, column)
         roster = [entry for entry in node.value if entry[0].value in changed]
         if not roster:  # so far, the group's named employees have worked their contract hours
@@ -197,8 +195,12 @@ def _merge_roster(in_map: Mapping[str, Any], group: Mapping[str, Any]) -> dict[s
 
     If the map does not have the group, all keys are taken from ``group``.
     """
-    rest = {key: value for key, value in (in_map or group).items() if key not in _ROSTER_KEYS}
-    return {key: group[key] for key in _ROSTER_KEYS if key in group} | rest
+    rest = {
+        key: value
+        for key, value in (in_map or group).items()
+        if key not in StaffGroup.list_keys("roster", "absence")
+    }
+    return {key: group[key] for key in StaffGroup.list_keys("roster", "absence") if key in group} | rest
 
 
 def _parse_map_data(text: str, path: Path) -> Any:

@@ -21,6 +21,7 @@ from journeysim.journey import (
     Journey,
     Loc,
     Patch,
+    Segment,
     format_loc,
     get_nested,
     make_problem,
@@ -40,7 +41,6 @@ from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
 _KeyDifference = tuple[Loc, Any, Any]
 """A path, the baseline's value and the option's."""
-_PRICE_KEYS = ("margin_per_year", "sales_factor", "satisfied_sales_factor")
 _OUR_BANK_KEYS = (
     "money", "parameter_sampling", "complaints.recovery", "complaints.harm_left", "complaints.learning_rate",
     "complaints.lessons_most", "churn.price_elasticity", "churn.inconvenience_effect",
@@ -201,7 +201,9 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
         ]
         if _is_outside_horizon(option):
             # A period does not apply to prices.
-            yield from (each for each in _compare(*maps.pop(), ()) if each[0][-1] in _PRICE_KEYS)
+            yield from (
+                each for each in _compare(*maps.pop(), ()) if each[0][-1] in Segment.list_keys("price")
+            )
         pairs |= {IdentityKey(*pair): pair for pair in maps}
     for before, after in pairs.values():
         yield from _compare(before, after, ())

@@ -31,6 +31,7 @@ from journeysim.journey import (
     make_value_error,
     to_json_schema,
 )
+from journeysim.journey.yaml.keys import Key
 from journeysim.language import Language, gettext_noop, lazy_format
 from journeysim.market import MarketFile, PeriodFile, SamplingMethod
 from journeysim.market.retention.churn import ChurnReason
@@ -64,13 +65,17 @@ class SideFile(StrictModel):
     name: Annotated[str, Strict(), Field(max_length=40)] = Field(
         "", description="Title shown above the branch.", examples=["3 tellers"]
     )
-    set: Patches = Field(
+    set: Annotated[Patches, Key(holds=".Change")] = Field(
         {},
         description="Values to replace in the map, by path.",
         examples=[{"staff.tellers.absent": {"every day": 1}}],
     )
-    add: Patches = Field({}, description="Amounts to add, by path.", examples=[{"staff.tellers.count": 1}])
-    remove: tuple[PatchPath, ...] = Field((), description="Keys to delete.", examples=[["staff.greeters"]])
+    add: Annotated[Patches, Key(holds=".Change")] = Field(
+        {}, description="Amounts to add, by path.", examples=[{"staff.tellers.count": 1}]
+    )
+    remove: Annotated[tuple[PatchPath, ...], Key(holds=".Change")] = Field(
+        (), description="Keys to delete.", examples=[["staff.greeters"]]
+    )
 
 
 class ChangedFile(SideFile):
@@ -172,11 +177,11 @@ class LessonFile(StrictModel):
         examples=["one-teller-ill.yaml"],
     )
     language: Language = Field("en", description="Language of the texts and page.", examples=["zh"])
-    journey: MapOrFile = Field(
+    journey: Annotated[MapOrFile, Key(holds="Journey")] = Field(
         description="The journey map, as a file name or inline.",
         examples=["../journeys/city-branch.yaml"],
     )
-    behaviour: Text | None = Field(
+    behaviour: Annotated[Text | None, Key(holds="Behaviour")] = Field(
         None,
         description="A behaviour preset or file.",
         examples=["evidence"],
@@ -211,7 +216,7 @@ class LessonFile(StrictModel):
         description='A market, which adds the screen "A year later".',
         examples=[{"customers": 12000, "months": 12}],
     )
-    parameter_sampling: SamplingMethod = Field(
+    parameter_sampling: Annotated[SamplingMethod, Key(former="worlds")] = Field(
         "spread",
         description="As in a scenario. With `none`, the page says that the assumptions are taken as exact.",
         examples=["none"],

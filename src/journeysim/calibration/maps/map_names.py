@@ -16,8 +16,12 @@ import yaml
 
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import Log
-from journeysim.journey import look_up_keys
+from journeysim.journey import Journey, parse_leniently, validate_leniently
+from journeysim.journey.schema.model import Reference
+from journeysim.journey.schema.sketch import complete_map
 from journeysim.journey.yaml.editor import compose, format_yaml_key, node_to_data, replace_spans
+from journeysim.journey.yaml.keys import Key
+from journeysim.journey.yaml.reader import get_entries
 from journeysim.language import (
     Language,
     MapLanguage,
@@ -42,23 +46,6 @@ _SECTION_BY_COLUMN = {
     "group": "staff",
 }
 """The map section that defines the names in each column of a step table."""
-_SECTION_BY_PATH: dict[tuple[str, ...], str] = {
-    **{(section,): section for section in NAMED_SECTIONS},
-    ("recorded", "staff"): "staff",
-    ("from_log", "service"): "touchpoints",
-    ("by_need",): "needs",
-    ("when", "need"): "needs",
-    ("by_segment",): "segments",
-    ("when", "segment"): "segments",
-    ("share",): "segments",
-    ("queue",): "queues",
-    ("serves",): "queues",
-    **{
-        (key,): "touchpoints"
-        for key in ("start", "to", "if_failed", "if_abandoned", "if_balked", "if_rejected")
-    },
-}
-"""Key path suffixes at which a map uses names, as keys or values, and the section that defines them."""
 
 
 def rename_in_map(text: str, names: NameChanges) -> str:
@@ -68,35 +55,34 @@ def rename_in_map(text: str, names: NameChanges) -> str:
     """
     if not any(names.values()):
         return text
+    renamed = {
+        (place, old): new
+        for place, section, old in find_names(text)
+        if (new := names.get(section, {}).get(old))
+    }
     edits = {
-        (node.start_mark.index, node.end_mark.index, format_yaml_key(name))
-        for node, section in find_name_nodes(compose(text))
-        if (name := names.get(section, {}).get(node.value))
+        (start.index, token.end_mark.index, format_yaml_key(name))
+        for token in yaml.scan(text, Loader=getattr(yaml, "CLoader", yaml.Loader))
+        if isinstance(token, yaml.ScalarToken) and (start := token.start_mark)
+        if (name := renamed.get(((start.line + 1, start.column + 1), token.value)))
     }
     return replace_spans(text, edits)
 
 
-def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
-    """Yield every YAML node of a journey map that holds a name, such as the name of a queue.
-
-    Each node comes with the section that defines the name.
-    """
-    path = tuple(key.current for key in look_up_keys("Journey", path))
-    if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "call_ratio"):
-        # A calling ratio lists either segments or needs.
-        yield from ((key, section) for key, _ in node.value for section in ("segments", "needs"))
-        return
-    section = _SECTION_BY_PATH.get(path[-2:]) or _SECTION_BY_PATH.get(path[-1:])
-    if isinstance(node, yaml.MappingNode):
-        for key, value in node.value:
-            if section:
-                yield key, section
-            yield from find_name_nodes(value, (*path, key.value))
-    elif isinstance(node, yaml.SequenceNode):
-        for item in node.value:
-            yield from find_name_nodes(item, path)
-    elif isinstance(node, yaml.ScalarNode) and section:
-        yield node, section
+def find_names(text: str) -> Iterator[tuple[tuple[int, int], str, str]]:
+    """Yield the line and column, the section and the name wherever a map defines or uses a name."""
+    document = complete_map(parse_leniently(text, "")[0])
+    journey = validate_leniently(document, Journey)[0]
+    definitions = [
+        Reference((section, name), name, True, Key(refers_to=section))
+        for section in NAMED_SECTIONS
+        for name in get_entries(document.data, section)
+    ]
+    for loc, name, is_key, facts in (*definitions, *(journey.list_references() if journey else ())):
+        at = loc if loc in document.marks else loc[:-1]  # a single name stands for a list
+        if at in document.marks and not document.is_default(at):
+            place = document.where_key(at) if is_key else document.marks[at].value
+            yield from (((place.line, place.column), section, name) for section in facts.refers_to)
 
 
 def parse_section(text: str, name: str) -> dict[str, Any]:
@@ -121,7 +107,7 @@ def match_previous_names(before: str, now: str) -> NameChanges:
         new, old = section
         for name in new:
             if (mapped_name := names.get(name, name)) in old:
-                yield new[name].get(key), old[mapped_name].get(key)
+                yield new[name].get(key), str(old[mapped_name].get(key))
 
     place_names = _match_names(pair_values(needs, "start", {}), places)
     line_names = _match_names(pair_values(places, "queue", place_names), lines)

@@ -17,7 +17,7 @@ from journeysim.calibration.maps.map_names import (
     NAMED_SECTIONS,
     NameChanges,
     detect_user_renames,
-    find_name_nodes,
+    find_names,
     get_served_lines,
     is_similar,
     match_previous_names,
@@ -31,6 +31,7 @@ from journeysim.calibration.maps.queue_entries import (
     list_newly_hurried_touchpoints,
 )
 from journeysim.journey import (
+    StaffGroup,
     choose_like,
     get_nested,
     parse_leniently,
@@ -48,8 +49,6 @@ from journeysim.journey.yaml.editor import (
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "service_time", "wrap_up"})
 """Mappings whose keys must be merged as a unit, such as the days of a week or a distribution's parameters."""
-_ROSTER_KEYS = ("count", "shifts")
-"""The keys of a staff group that define its roster."""
 _WAGE_KEY = "cost_per_hour"
 """The wage key of a staff group, which never comes from the records."""
 _MAX_VALUE_CHARS = 60
@@ -194,8 +193,8 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
     These entries no longer occur in the records.
     """
-    root = compose(format_map(entries.values()))
-    needed = [(section, node.value) for node, section in find_name_nodes(root)]
+    root = compose(text := format_map(entries.values()))
+    needed = [(section, name) for _, section, name in find_names(text)]
     served = {
         name for group in node_to_data(root).get("staff", {}).values() for name in get_served_lines(group)
     }
@@ -303,7 +302,7 @@ def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
         for name, entries in sections.items()
     }
     places = sections.get("touchpoints", {})
-    lines = {places[key].data.get("queue") for key in fitted_names.get("touchpoints", ())}
+    lines = {str(places[key].data.get("queue")) for key in fitted_names.get("touchpoints", ())}
     fitted_names["queues"] = lines
     fitted_names["staff"] = {
         key for key, group in sections.get("staff", {}).items() if {*get_served_lines(group.data)} <= lines
@@ -337,7 +336,7 @@ def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> 
             {
                 key: entry
                 for key, entry in of.entries.get(name, MapEntry()).entries.items()
-                if key in _ROSTER_KEYS
+                if key in StaffGroup.list_keys("roster")
             }
             for of in (edited_staff, base_staff, staff)
         )
@@ -345,7 +344,11 @@ def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> 
             key: entry.data for key, entry in base_roster.items()
         }
         if is_edited and edited_roster and edited_roster.keys() != fitted_roster.keys():
-            rest = {key: entry for key, entry in groups[name].entries.items() if key not in _ROSTER_KEYS}
+            rest = {
+                key: entry
+                for key, entry in groups[name].entries.items()
+                if key not in StaffGroup.list_keys("roster")
+            }
             groups[name] = replace(groups[name], entries=edited_roster | rest)
     return (
         replace(fitted, entries={**fitted.entries, "staff": replace(staff, entries=groups)})

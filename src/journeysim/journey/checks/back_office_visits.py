@@ -11,12 +11,11 @@ from journeysim.journey.checks.routes import find_all_targets, list_opening_touc
 from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.touchpoints import LEAVE, find_reachable_nodes, to_target_shares
+from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, find_reachable_nodes
 from journeysim.language import gettext_noop, join_names, lazy_format
 
 _Changes = defaultdict[str, dict[str, Any]]
 """New values by section and name. Those of touchpoints and staff groups hold only the changed keys."""
-_VISIT_KEYS = ("patience", "acceptable_wait", "status_enquiries", "keep_server", "when")
 _OUTCOME = "closed"
 
 
@@ -62,8 +61,7 @@ def _list_direct_entries(journey: Journey) -> set[str]:
     for point in journey.touchpoints.values():
         entries |= {rule.status_enquiries.to for rule in point.next if rule.status_enquiries}
         entries |= {target for rule in point.next if rule.keep_server for target, _ in rule.targets}
-        entries |= {point.if_failed, point.if_balked, point.if_rejected}
-        entries |= dict(to_target_shares(point.if_abandoned)).keys()
+        entries |= {*point.list_targets("failed", "unserved")}
     return entries
 
 
@@ -93,7 +91,9 @@ def _adapt_rules(rules: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
     for rule in rules:
         when = dict(rule.get("when") or {})
         if not when.pop("failed_before", False) and "waited_over" not in when:
-            kept = {key: value for key, value in rule.items() if key not in _VISIT_KEYS}
+            kept = {
+                key: value for key, value in rule.items() if key not in RoutingRule.list_keys("in_person")
+            }
             yield kept | ({"when": when} if when else {})
 
 

@@ -32,10 +32,9 @@ from journeysim.journey.checks.shifts import warn_of_cut_shifts, warn_of_untouch
 from journeysim.journey.schema.demand import Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem
-from journeysim.journey.schema.queue_rules import TICKET_LIMIT_KEYS
 from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.shift_work import Shift, to_day_keys
-from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
+from journeysim.journey.schema.touchpoints import Queue, find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import Span, parse_loose_date
@@ -87,7 +86,7 @@ def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
         numbers = {key: absent for key, absent in (group.absent or {}).items() if isinstance(absent, int)}
         yield ("staff", name, "absent"), numbers or None
     for name, queue in journey.queues.items():
-        yield from ((("queues", name, key), getattr(queue, key)) for key in TICKET_LIMIT_KEYS)
+        yield from ((("queues", name, key), getattr(queue, key)) for key in Queue.list_keys("by_day"))
 
 
 def _check_day_keys(checker: MapChecker) -> bool:

@@ -15,7 +15,6 @@ from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.touchpoints import (
     find_reachable_nodes,
     find_skippable_touchpoints,
-    to_target_shares,
 )
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 
@@ -49,7 +48,7 @@ def _iter_fresh_starts(journey: Journey) -> Iterator[str]:
     yield from (name for need in journey.needs.values() for name in need.entry_points)
     yield from (*list_opening_touchpoints(journey), *list_enquiry_touchpoints(journey))
     for point in journey.touchpoints.values():
-        yield from (point.if_balked, point.if_rejected, *dict(to_target_shares(point.if_abandoned)))
+        yield from point.list_targets("unserved")
         yield from (to for rule in point.next if rule.after is not None for to, _ in rule.targets)
 
 

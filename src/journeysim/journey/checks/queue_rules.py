@@ -161,12 +161,11 @@ def _check_no_show_time(checker: MapChecker, name: str) -> None:
 
 
 def _check_waiting_areas(checker: MapChecker) -> None:
-    """Check that waiting areas list existing queues, and that no queue is in two waiting areas."""
+    """Check that no queue is in two waiting areas."""
     line_groups, area_of = checker.journey.line_groups(), dict[str, str]()
     for name, area in checker.journey.waiting_areas.items():
         loc: Loc = ("waiting_areas", name, "queues")
         for listed in area.queues if checker.is_valid(*loc) else ():
-            checker.check_defined(loc, listed, "queues", *checker.list_line_groups())
             for line in line_groups.get(listed, (listed,)):
                 if area_of.setdefault(line, name) != name:
                     checker.error(

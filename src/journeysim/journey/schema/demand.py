@@ -14,6 +14,7 @@ from pydantic import Field, PrivateAttr
 
 from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, StepFunction, get_value_for_date
 from journeysim.journey.schema.distributions import Distribution, DistributionBase, Lateness
+from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     NO_WORDS,
     FieldConstraint,
@@ -161,7 +162,7 @@ class ArrivalLogFile(StrictModel):
         description="Column with the need. Default: drawn from the map's shares.",
         examples=["need"],
     )
-    service: dict[Name, Text] | None = Field(
+    service: Annotated[dict[Name, Text] | None, Key(refers_to="touchpoints")] = Field(
         None,
         description="For each touchpoint, the column with the length of the first service there, as a rank "
         "from 0 (shortest) to 1 (longest), not in minutes. Blanks are drawn at random.",
@@ -268,7 +269,7 @@ class Population(StrictModel):
     count: Annotated[PositiveCount, Field(le=1000)] = Field(
         description="Size of the population, counting customers both in the branch and away.", examples=[10]
     )
-    back_after: Distribution = Field(
+    back_after: Annotated[Distribution, Key("exponential")] = Field(
         description="Time from leaving until the next visit, counting opening hours only.",
         examples=[{"exponential": {"mean": "5 h"}}],
     )
@@ -320,38 +321,42 @@ class CountsFile(StrictModel):
 class Arrivals(StrictModel):
     """Customer arrivals, given as rates over the day or replayed from a log."""
 
-    per_hour: PerHour | None = Field(
+    per_hour: Annotated[PerHour | None, Key("by_day", label=gettext_noop("arrivals per hour"))] = Field(
         None,
         description="Arrivals per hour, over all segments. Rates outside opening hours say who would come "
         "if the branch were open.",
         examples=[40, {"09:00": 24, "12:00": 55, "14:00": 30}, {"mon-fri": {"09:00": 24}, "sat": 12}],
     )
-    counts: CountsFile | None = Field(
+    counts: Annotated[CountsFile | None, Key("file")] = Field(
         None,
         description="A table of counted arrivals (`file`, `sheet`), instead of `per_hour`. A missing date "
         "takes its weekday's mean.",
         examples=[{"file": "tickets.xlsx"}],
     )
-    volume_factor: NonNegative = Field(
+    volume_factor: Annotated[
+        NonNegative, Key("scale", former="scale", label=gettext_noop("factor on arrivals"))
+    ] = Field(
         1.0,
         description="Multiplier on arrivals. With a log, each extra customer arrives within minutes of a "
         "real one. In a market, a value below 1 means that the missing customers have lost their branch and "
         "churn more.",
         examples=[1.2],
     )
-    visit_frequency: Positive = Field(
+    visit_frequency: Annotated[
+        Positive, Key("scale", label=gettext_noop("factor on how often customers come"))
+    ] = Field(
         1.0,
         description="Multiplier on how often every customer walks in. Without a market, it acts on walk-ins "
         "like `volume_factor`.",
         examples=[0.8],
     )
-    day_factor: DayFactors | None = Field(
+    day_factor: Annotated[DayFactors | None, Key("by_day")] = Field(
         None,
         description="Multipliers on arrivals by day. Those that match a date are multiplied, and 0 closes "
         "the branch.",
         examples=[{"mon": 1.2, "sat, sun": 0.6, "10th or before": 2}],
     )
-    day_of_week: DayFactors | None = Field(
+    day_of_week: Annotated[DayFactors | None, Key("by_day")] = Field(
         None, description="Alias for `day_factor`.", examples=[{"sat": 0.6}]
     )
     day_cv: NonNegative = Field(
@@ -366,12 +371,12 @@ class Arrivals(StrictModel):
         "arrivals. Not available in a market.",
         examples=[4],
     )
-    from_log: ArrivalLogFile | None = Field(
+    from_log: Annotated[ArrivalLogFile | None, Key("file")] = Field(
         None,
         description="A file of real arrivals to replay, one per row.",
         examples=[{"file": "data/day.csv", "time": "arrived_at", "need": "need"}],
     )
-    appointments: Appointments | None = Field(
+    appointments: Annotated[Appointments | None, Key("file", label=gettext_noop("appointments"))] = Field(
         None,
         description="Booked customers, in addition to walk-ins, from a file or in regular slots.",
         examples=[{"file": "data/booked.csv", "time": "slot"}],

@@ -16,6 +16,7 @@ from typing import Annotated, Any, ClassVar, Literal
 import numpy as np
 from pydantic import BaseModel, Field, PrivateAttr, ValidationError, model_validator
 
+from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     MAX_DURATION_MIN,
     MINUTES_PER_DATA_UNIT,
@@ -469,7 +470,7 @@ class Distribution(DistributionBase):
         description="Often used for patience: {mean, shape}, {scale, shape} or {mean, cv}.",
         examples=[{"mean": "8 min", "shape": 1.2}],
     )
-    empirical: Empirical | None = Field(
+    empirical: Annotated[Empirical | None, Key("file")] = Field(
         None,
         description="Draws from observed durations: {values, unit} or {file, column, unit}.",
         examples=[{"values": [2, 3, 7.5], "unit": "min"}],
@@ -479,13 +480,17 @@ class Distribution(DistributionBase):
         description="Draws from one of several distributions, whose shares sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
     )
-    by_need: dict[Name, Distribution] | None = Field(
+    by_need: Annotated[
+        dict[Name, Distribution] | None, Key("unordered", refers_to="needs", or_word=FALLBACK_KEY)
+    ] = Field(
         None,
         min_length=1,
         description="A distribution for each need. `other` covers the unlisted ones.",
         examples=[{"cash": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
-    by_segment: dict[Name, Distribution] | None = Field(
+    by_segment: Annotated[
+        dict[Name, Distribution] | None, Key("unordered", refers_to="segments", or_word=FALLBACK_KEY)
+    ] = Field(
         None,
         min_length=1,
         description="A distribution for each segment. `other` covers the unlisted ones.",

@@ -20,6 +20,7 @@ from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_b
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.key_hints import KEY_ADVICE, NAMESAKES, find_intended_key, means
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.keys import get_model_fields, iter_model_types, iter_union_members
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
 from journeysim.journey.yaml.scalars import TAG_PREFIX
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -155,7 +156,7 @@ class MapChecker:
         Names listed in ``also`` are accepted too.
         """
         names = [*self.list_names(section), *also]
-        if name not in names:
+        if name not in names and (section,) not in self.invalid_locs:
             hint = suggest_name(name, names)
             several = re.split(r"\s*[,;，、；]\s*", name)
             if len(several) > 1 and set(several) <= set(names):
@@ -434,14 +435,6 @@ def strip_union_tags(loc: Iterable[str | int]) -> Loc:
     return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_PREFIX)))
 
 
-def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
-    """Return a pydantic model's fields by YAML key, or an empty dictionary for None."""
-    return {
-        field_info.alias or name: field_info
-        for name, field_info in (model.model_fields if model else {}).items()
-    }
-
-
 def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
     """Return the pydantic model of the value at ``loc``, or None if that value is not a model."""
     return next(iter(iter_model_types(find_type(model, loc))), None)
@@ -469,33 +462,8 @@ def get_entry_type(annotation: Any, part: str | int) -> Any:
     place = 1 if isinstance(part, str) else 0
     entries = tuple(
         inner.__args__[place]
-        for inner in _iter_union_members(annotation)
+        for inner in iter_union_members(annotation)
         if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
     )
     # There can be several types, because values by time of day and values by day are both mappings.
     return Union[entries] if entries else None  # noqa: UP007 -- | cannot unpack a tuple of types
-
-
-def iter_model_types(annotation: Any) -> Iterable[type[BaseModel]]:
-    """Yield the pydantic models among the possible types of an annotation."""
-    for inner in _iter_union_members(annotation):
-        if isinstance(inner, type) and issubclass(inner, BaseModel):
-            # A model's forward references are unresolved until it is first used or rebuilt.
-            if not inner.__pydantic_fields_complete__:
-                inner.model_rebuild()
-            yield inner
-
-
-def _iter_union_members(annotation: Any) -> Iterable[Any]:
-    """Yield each member type of a union, alias or annotated type, recursively."""
-    if getattr(annotation, "__metadata__", None) is not None:
-        yield from _iter_union_members(annotation.__origin__)
-    elif hasattr(annotation, "__args__") and getattr(annotation, "__origin__", None) not in (
-        dict,
-        tuple,
-        list,
-    ):
-        for inner in annotation.__args__:
-            yield from _iter_union_members(inner)
-    else:
-        yield annotation

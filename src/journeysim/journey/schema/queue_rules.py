@@ -9,6 +9,7 @@ from pydantic import Discriminator, Field
 
 from journeysim.journey.calendar.days import DayKey
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     TAG_PREFIX,
     Count,
@@ -26,8 +27,6 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 
-TICKET_LIMIT_KEYS = ("last_ticket", "tickets_per_day")
-"""The keys of a queue that can differ by day."""
 DEFAULT_CALLBACK_WAIT = "30 min"
 """Assumption: the wait for a callback that customers accept, unless the journey map gives another."""
 
@@ -139,11 +138,11 @@ class SpeedUp(StrictModel):
 class WaitingArea(StrictModel):
     """A hall or waiting room whose space and seats are shared by the customers of several queues."""
 
-    queues: Names = Field(
+    queues: Annotated[Names, Key("route", refers_to="queues")] = Field(
         description="Queues or line groups that share the area.",
         examples=[["counter_line", "advice_line"]],
     )
-    capacity: PositiveCount | None = Field(
+    capacity: Annotated[PositiveCount | None, Key("route")] = Field(
         None,
         description="Most customers waiting, seated or standing. Others who would have to wait are turned "
         "away.",

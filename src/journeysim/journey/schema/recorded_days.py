@@ -17,11 +17,11 @@ from pydantic import ValidationError
 
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import REFERENCE_WEEK, StepFunction
-from journeysim.journey.schema.demand import ArrivalLogFile, RecordedArrivals
+from journeysim.journey.schema.demand import ArrivalLogFile, Arrivals, RecordedArrivals
 from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import REMOVE, Patch, apply_patches, join_path, parse_staff_delta
-from journeysim.journey.schema.servers import RosterFile, RosterTable
+from journeysim.journey.schema.servers import RosterFile, RosterTable, StaffGroup
 from journeysim.journey.schema.sketch import complete_map
 from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.journey.yaml.reader import Document, get_nested
@@ -29,9 +29,9 @@ from journeysim.journey.yaml.reader import Document, get_nested
 _RECORDED_KEY = "recorded"
 _DATES = re.compile(r"[\d., -]+")
 """Pattern for a day key that consists only of dates."""
-_SCALE_KEYS = ("volume_factor", "visit_frequency")
-"""The keys under ``arrivals`` that also apply to recorded days."""
-_OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sickness_rate")
+_OTHER_ROSTER_KEYS = {*StaffGroup.list_keys("roster", "contracts", "extra", "absence", "sickness")} - {
+    "count"
+}
 
 
 def has_recorded_days(document: Document) -> bool:
@@ -60,7 +60,7 @@ def use_recorded_days(document: Document) -> Document:
     """
     typical, recorded = use_typical_days(document).data, document.data[_RECORDED_KEY]
     staff = typical["staff"]
-    scale = {key: value for key, value in typical["arrivals"].items() if key in _SCALE_KEYS}
+    scale = {key: value for key, value in typical["arrivals"].items() if key in Arrivals.list_keys("scale")}
     rosters = {
         name: _with_roster(staff[name], group)
         for name, group in recorded.get("staff", {}).items()
@@ -144,7 +144,7 @@ def _is_replayable(patch: Patch) -> bool:
     section, *inner = patch.parts or [""]
     match section:
         case "arrivals":
-            return len(inner) == 1 and inner[0] in _SCALE_KEYS
+            return len(inner) == 1 and inner[0] in Arrivals.list_keys("scale")
         case "segments":
             return len(inner) > 1 and inner[1] != "share"
         case "needs":
@@ -305,7 +305,7 @@ def build_replay_journey(
     """
     from_log = ArrivalLogFile(file="-", time="-")
     only_log: dict[str, Any] = {"per_hour": None, "counts": None, "appointments": None, "from_log": from_log}
-    only_log |= dict.fromkeys(_SCALE_KEYS, 1.0)
+    only_log |= dict.fromkeys(Arrivals.list_keys("scale"), 1.0)
     section = journey.arrivals.model_copy(update=only_log)
     section._recorded, section._booked = arrivals, None
     staff = dict(journey.staff)

@@ -32,6 +32,7 @@ from journeysim.journey.schema.shift_work import (
     list_break_requests,
     stagger_breaks,
 )
+from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import (
     MAX_COUNT,
@@ -212,7 +213,7 @@ class Breakdown(StrictModel):
     A running period or a repair that is unfinished at closing time continues on the next day.
     """
 
-    uptime: Distribution = Field(
+    uptime: Annotated[Distribution, Key("exponential")] = Field(
         description="Time until a machine breaks down, counting opening hours only.",
         examples=[{"exponential": {"mean": "20 h"}}],
     )
@@ -295,48 +296,63 @@ _StaffDeltaByDay = Annotated[dict[DayKey, _StaffDelta], Field(min_length=1), uni
 class StaffGroup(StrictModel):
     """A group of interchangeable servers (employees or machines) with a roster."""
 
-    count: Roster | None = Field(
+    count: Annotated[
+        Roster | None, Key("roster", "by_day", "file", label=gettext_noop("number of {name}"))
+    ] = Field(
         None,
         description="Number on duty, or a roster file. Nobody is on duty before the first listed time.",
         examples=[3, {"09:00": 3, "11:30": 4, "14:00": 3}, {"mon-fri": 3, "sat": 2}],
     )
-    shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
+    shifts: Annotated[
+        Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None,
+        Key("roster", label=gettext_noop("shifts of {name}")),
+    ] = Field(
         None,
         description="Named shifts, instead of or in addition to `count`. They are cut to the opening hours, "
         "unless the group works only on files.",
         examples=[{"full day": {"people": 4, "on": "mon-fri", "hours": "08:30-17:30"}}],
     )
-    people: Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None = Field(
+    people: Annotated[
+        Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None, Key("contracts")
+    ] = Field(
         None,
         description="Employees by name, with weekly hours. Without `count` or `shifts`, shifts are derived "
         "from these hours.",
         examples=[{"Anna": 37.5, "Eva": {"hours": 20, "on": "mon-thu"}}],
     )
-    more: (
+    more: Annotated[
         Annotated[
             Annotated[_StaffDelta, union_tag("number")] | _StaffDeltaByDay,
             discriminate_by_shape(
                 "a whole number is required", "for example {mon: 1}", by_day=True, words=NO_WORDS
             ),
         ]
-        | None
-    ) = Field(
+        | None,
+        Key("extra", "by_day"),
+    ] = Field(
         None,
         description="Extra staff by day (negative for fewer), on that day's most common shift. Entries that "
         "match a date are added.",
         examples=[{"mon": 1}],
     )
-    absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
+    absent: Annotated[
+        Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None,
+        Key("absence", "by_day", label=gettext_noop("absences of {name}")),
+    ] = Field(
         None,
         description="Number or names of absent employees, by day. They are still paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
     )
-    sickness_rate: Share | None = Field(
+    sickness_rate: Annotated[Share | None, Key("sickness", former="sick")] = Field(
         None,
         description="Daily probability that an employee is on paid sick leave, on top of `absent`.",
         examples=[0.05],
     )
-    served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
+    served: Annotated[
+        tuple[ServedQueue, ...],
+        *ONE_OR_MANY,
+        Key(refers_to="queues", label=gettext_noop("queues served by {name}")),
+    ] = Field(
         alias="serves",
         description="Queues served, in order of preference. With `from_length`, the group helps from that "
         "queue length until the queue is empty. With `from_wait`, it takes only customers who have waited "
@@ -354,8 +370,10 @@ class StaffGroup(StrictModel):
         description="Whether each server is a `person` (the default) or a `machine`.",
         examples=["machine"],
     )
-    cost_per_hour: NonNegative = Field(0.0, description="Cost per server and scheduled hour.", examples=[60])
-    time_factor: Factor = Field(
+    cost_per_hour: Annotated[NonNegative, Key("price", label=gettext_noop("hourly cost of {name}"))] = Field(
+        0.0, description="Cost per server and scheduled hour.", examples=[60]
+    )
+    time_factor: Annotated[Factor, Key(label=gettext_noop("factor on the service times of {name}"))] = Field(
         1.0,
         description="Multiplier on this group's service and wrap-up times.",
         examples=[1.4],
@@ -365,7 +383,9 @@ class StaffGroup(StrictModel):
         description="Faster service while the queue is long.",
         examples=[{"from_length": 3, "time_factor": 0.8}],
     )
-    attentive_share: Share | None = Field(
+    attentive_share: Annotated[
+        Share | None, Key(former="attentive", label=gettext_noop("attentive share of {name}"))
+    ] = Field(
         None,
         description="Probability of attentive service. Default: the behaviour's "
         "`encounters.attentive_share`.",

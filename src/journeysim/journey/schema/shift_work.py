@@ -30,6 +30,7 @@ from journeysim.journey.calendar.days import (
     get_value_for_date,
     parse_span,
 )
+from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     Boolean,
     Names,
@@ -118,7 +119,7 @@ class Employee(StrictModel):
         description="Days and times when the employee is available. Default: every day.",
         examples=["mon-thu", {"mon-tue": "until 15:00", "wed": "09:00-13:00", "thu": "all day"}],
     )
-    also: Names | None = Field(
+    also: Annotated[Names | None, Key(refers_to="staff")] = Field(
         None, description="Other groups in which the employee can work.", examples=["advisers"]
     )
     keys: Boolean = Field(

@@ -21,7 +21,9 @@ from journeysim.journey.schema.demand import LatenessDistribution
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import find_model
-from journeysim.journey.schema.touchpoints import RESEARCH_KEYS, ROUTING_KEYS, RoutingRule
+from journeysim.journey.schema.servers import StaffGroup
+from journeysim.journey.schema.touchpoints import RESEARCH_KEYS, RoutingRule, Touchpoint
+from journeysim.journey.yaml.keys import collect_keys
 from journeysim.journey.yaml.reader import Document, Implied, Loc, NodePosition, get_entries, get_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 
@@ -37,9 +39,8 @@ ARRIVAL_RATE = (
 DURATION_RANGE = r"^(\d+(?:\.\d+)?) *(?:[-–~～到至]|to) *(\d+(?:\.\d+)? *([^\s\d.]+))$"
 """The pattern of the short form of a uniform distribution, such as ``5-10 min``."""
 _DAILY = re.compile("day$|天")
-_EXPONENTIAL_KEYS = frozenset({"patience", "uptime", "back_after"})
 _CHINESE_NAMES = {("segments", DEFAULT_SEGMENT): "客户", ("needs", DEFAULT_NEED): "办理业务"}
-_ROSTER_KEYS = frozenset({"count", "shifts", "people"})
+_HEADCOUNT_KEYS = frozenset(StaffGroup.list_keys("roster", "contracts"))
 
 
 def complete_map(document: Document, *, as_sketch: bool = False) -> Document:
@@ -85,7 +86,7 @@ def to_short_map(document: Document) -> Document:
 def _undo(document: Document, kept: set[Loc]) -> Any:
     data = document.data
     for loc, implied in reversed(list(document.implied.items())):
-        has_shifts = implied.default == "count" and len(_ROSTER_KEYS & {*get_entries(data, *loc[:-1])}) > 1
+        has_shifts = implied.default == "count" and len(_HEADCOUNT_KEYS & {*get_entries(data, *loc[:-1])}) > 1
         has_new_hours = implied.default == "even" and implied.value != {
             "per_hour": _convert_rate(implied.written, get_nested(document.data, ("hours",)))
         }
@@ -119,7 +120,7 @@ def _is_in_written_order(data: Any) -> bool:
     """Return whether a map has neither needs nor any routing."""
     steps = get_entries(data, "touchpoints")
     keys = {key for name in steps for key in get_entries(steps, name)}
-    return get_nested(data, ("needs",)) is None and keys.isdisjoint((*ROUTING_KEYS, "in_parallel"))
+    return get_nested(data, ("needs",)) is None and keys.isdisjoint(Touchpoint.list_keys("route"))
 
 
 def _convert_rate(rate: str, hours: Any) -> float | dict[str, float]:
@@ -264,7 +265,7 @@ class _Completer:
                 continue
             elif (minutes := parse_duration(as_calendar_days(mean) or mean)) == 0:
                 self._put(loc, {"constant": mean})
-            elif minutes > 0 and _EXPONENTIAL_KEYS.isdisjoint(loc):
+            elif minutes > 0 and collect_keys("exponential", Journey).isdisjoint(loc):
                 self._put(loc, {"gamma": {"mean": mean, "cv": DEFAULT_CV}}, "spread")
             elif minutes > 0:
                 self._put(loc, {"exponential": {"mean": mean}}, "exponential")
@@ -291,7 +292,7 @@ class _Completer:
             self._assume(("staff", name), {}, cause=cause)
             if not isinstance(group := self._get("staff", name), dict):
                 continue
-            if _ROSTER_KEYS.isdisjoint(group):
+            if _HEADCOUNT_KEYS.isdisjoint(group):
                 self._assume(("staff", name, "count"), 1, "count")
             serves = group.get("serves")
             if added := [line for line in lines or [queue] if line not in _list_names(serves)]:

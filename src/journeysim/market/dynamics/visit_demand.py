@@ -24,8 +24,6 @@ from journeysim.utils.identity_key import IdentityKey
 from journeysim.utils.units import FloatArray
 
 _MIN_MISSED_SHARE = 1e-6
-DESCRIPTIVE_MAP_KEYS = "journey description currency language words labels guesses"
-"""The top-level keys of a map that change only how results are shown."""
 
 
 @dataclass(frozen=True)
@@ -50,7 +48,7 @@ class BranchDemand:
         appointments = option.arrivals.appointments
         if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
             return False
-        ignored = dict.fromkeys(("staff", *DESCRIPTIVE_MAP_KEYS.split()))
+        ignored = dict.fromkeys(("staff", *baseline.list_keys("description", "display")))
         if baseline.document.data | ignored != option.document.data | ignored:
             return False
         days = tuple(day for month in self.months for _, day in month.days)

@@ -17,6 +17,7 @@ from journeysim.journey import (
     make_value_error,
     union_tag,
 )
+from journeysim.journey.yaml.keys import Key
 from journeysim.language import join_names, lazy_format
 from journeysim.market.network.graph import (
     DegreeStatistics,
@@ -162,7 +163,7 @@ class NetworkForm(StrictModel):
         description="Lowest strength of a strong tie. Default: the mean.",
         examples=[3],
     )
-    nodes: NodesForm | None = Field(
+    nodes: Annotated[NodesForm | None, Key("file")] = Field(
         None,
         description="A table of the network's people, with their banks and segments.",
         examples=[{"file": "data/people.csv", "bank": "bank"}],

@@ -40,6 +40,7 @@ from journeysim.journey import (
     overlaps_any,
     union_tag,
 )
+from journeysim.journey.yaml.keys import Key
 from journeysim.language import lazy_format
 from journeysim.market.parameters.hazard_ratio import RatioIfKnown
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
@@ -105,11 +106,8 @@ MAP_FACTOR_PATHS = ("map.arrivals", "map.service", "map.margin_per_year")
 MODEL_PATH_PREFIX = "market.word_of_mouth."
 """Prefix of the ranges for parameters of the word-of-mouth models."""
 _SAMPLED_MODEL_KEYS = (
-    "threshold.share",
-    "threshold.retold",
-    "reviews.posted",
-    "reviews.half_life_months",
-    "reviews.per_star",
+    *(f"threshold.{key}" for key in ThresholdForm.list_keys("sampled")),
+    *(f"reviews.{key}" for key in ReviewsForm.list_keys("sampled")),
 )
 MAX_UNCERTAIN_PARAMETERS = 16
 """Maximum number of uncertain parameters, which is the number of columns of the Latin hypercube."""
@@ -199,7 +197,7 @@ class ComplaintRules(StrictModel):
         description="Share of a customer's dissatisfaction that remains after each way of handling a "
         "complaint."
     )
-    learning_rate: Share = Field(
+    learning_rate: Annotated[Share, Key(former="lessons")] = Field(
         description="Rise in visit scores for every 100 complaints resolved per 10,000 customers."
     )
     lessons_most: Share = Field(description="Largest total rise in visit scores from complaints.")
@@ -213,7 +211,7 @@ class ChurnRules(StrictModel):
     follows a proportional hazards model.
     """
 
-    annual_rate: ShareIfKnown = Field(
+    annual_rate: Annotated[ShareIfKnown, Key(former="per_year")] = Field(
         description="Today's annual churn, such as 0.12. Switching is scaled to match it, but deaths and "
         "moves are not."
     )
@@ -237,11 +235,11 @@ class ChurnRules(StrictModel):
     waiting: NonNegative = Field(
         description="Annual hazard of leaving for a customer wholly dissatisfied with waiting."
     )
-    reputation: NonNegative = Field(
+    reputation: Annotated[NonNegative, Key(former="heard")] = Field(
         description="How strongly reputation retains customers. At 0.3, a rise of 0.1 cuts switching by 3%."
     )
     usual_heard: Score = Field(description="The normal reputation, which leaves churn unchanged.")
-    satisfaction_effect: NonNegative = Field(
+    satisfaction_effect: Annotated[NonNegative, Key(former="satisfied")] = Field(
         0.0,
         description="How strongly satisfaction retains customers. At 0.8, a rise of 0.1 cuts switching by "
         "8%, except that for setbacks.",
@@ -250,11 +248,11 @@ class ChurnRules(StrictModel):
         0.0,
         description="The normal satisfaction, which leaves churn unchanged.",
     )
-    price_elasticity: NonNegative = Field(
+    price_elasticity: Annotated[NonNegative, Key(former="price")] = Field(
         0.0,
         description="Percentage rise in churn when prices rise by 1%.",
     )
-    inconvenience_effect: NonNegative = Field(
+    inconvenience_effect: Annotated[NonNegative, Key(former="branch")] = Field(
         0.0,
         description="Customers who lose a convenient branch or hours leave exp(this) times as often.",
     )
@@ -271,7 +269,7 @@ class ChurnRules(StrictModel):
         description="Months for which a customer is new, and cannot reach the top two loyalty tiers."
     )
     newcomer: Positive = Field(description="Multiplier on a new customer's hazard of switching.")
-    heterogeneity: SpreadIfKnown = Field(
+    heterogeneity: Annotated[SpreadIfKnown, Key(former="spread")] = Field(
         UNKNOWN,
         description="Coefficient of variation of new customers' tendency to leave. `fit-churn` estimates it.",
     )
@@ -301,7 +299,9 @@ class BankChoiceRules(StrictModel):
     """Parameters for how people choose a new bank."""
 
     by_reputation: Share = Field(description="Share of people who choose by reputation.")
-    by_size: Share = Field(description="Share of people who choose by size.")
+    by_size: Annotated[Share, Key(former="by_strength")] = Field(
+        description="Share of people who choose by size."
+    )
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
         description="How strongly reputation attracts people who choose a bank (a logit coefficient)."
@@ -334,7 +334,7 @@ class SurveyRules(StrictModel):
 class MoneyRules(StrictModel):
     """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
-    acquisition_cost_ratio: NonNegative = Field(
+    acquisition_cost_ratio: Annotated[NonNegative, Key(former="acquisition")] = Field(
         description="Cost of acquiring a customer, in years of retention cost."
     )
     retention_share: Share = Field(
@@ -343,7 +343,9 @@ class MoneyRules(StrictModel):
     served_share: Share = Field(
         description="Share of the margin that depends on being served. An unserved case costs 1/7 of it."
     )
-    discount_rate: Rate = Field(description="Annual discount rate of the NPV.")
+    discount_rate: Annotated[Rate, Key(former="discount")] = Field(
+        description="Annual discount rate of the NPV."
+    )
 
 
 class RelativeChange(NamedTuple):
@@ -366,12 +368,14 @@ class Behaviour(ExperienceRules):
     preset: Text = Field("", description="The preset that supplies any parameters not given here.")
     satisfaction: SatisfactionRules = Field(description="How visit scores change satisfaction.")
     ladder: LoyaltyTierRules = Field(description="The loyalty tiers.")
-    word_of_mouth: StoryRules = Field(
+    word_of_mouth: Annotated[StoryRules, Key(former="telling")] = Field(
         description="Which visits customers talk about, and how many people they tell."
     )
     hearing: ReputationRules = Field(description="How word of mouth changes a bank's reputation.")
     complaints: ComplaintRules = Field(description="Complaints after a bad visit, and service recovery.")
-    churn: ChurnRules = Field(description="How often customers leave the bank, and for what reasons.")
+    churn: Annotated[ChurnRules, Key(former="leaving")] = Field(
+        description="How often customers leave the bank, and for what reasons."
+    )
     choosing: BankChoiceRules = Field(description="How people choose a new bank.")
     money: MoneyRules = Field(
         description="Customer acquisition and retention costs, margins and the discount rate."
@@ -379,14 +383,16 @@ class Behaviour(ExperienceRules):
     survey: SurveyRules = Field(
         SurveyRules.model_construct(), description="The results of the bank's own customer survey."
     )
-    parameter_sampling: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
+    parameter_sampling: Annotated[
+        dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]], Key(former="worlds", holds="*.Behaviour")
+    ] = Field(
         {},
         max_length=MAX_UNCERTAIN_PARAMETERS,
         description="The uncertain parameters and their plausible ranges. Each replication of a market "
         "samples its own values. Parameters under the same name are sampled together.",
         examples=[{"leaving": {"churn.annual_rate": "0.03 to 0.2"}}],
     )
-    known: tuple[Text, ...] = Field(
+    known: Annotated[tuple[Text, ...], Key(holds=".Behaviour")] = Field(
         (),
         description="Parameters that the bank has entered or measured, which are not sampled. By default, "
         "these are the parameters that differ from every preset.",

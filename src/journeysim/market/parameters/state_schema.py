@@ -7,6 +7,8 @@ from typing import Annotated, Literal, Self
 from pydantic import Field, model_validator
 
 from journeysim.journey import Id, NonNegative, PositiveCount, Share, StrictModel, make_value_error
+from journeysim.journey.yaml.keys import Key
+from journeysim.language import gettext_noop
 
 MAX_STATES = 20
 """Limit on the states of an option. Each is followed for every person in every month."""
@@ -37,11 +39,13 @@ class CustomerState(StrictModel):
     entering_per_year: _Rate = Field(
         0.0, description="Share of the other customers who enter in a year without a cause.", examples=[0.2]
     )
-    initial_share: Share | None = Field(
-        None,
-        description="Share of customers in the state on the first day. Default: none, but the warm-up fills "
-        "a state of the baseline that has `months`.",
-        examples=[0.1],
+    initial_share: Annotated[Share | None, Key(label=gettext_noop("initial share of the state {name}"))] = (
+        Field(
+            None,
+            description="Share of customers in the state on the first day. Default: none, but the warm-up fills "
+            "a state of the baseline that has `months`.",
+            examples=[0.1],
+        )
     )
     segments: tuple[Id, ...] = Field(
         (), description="Segments that can enter. Default: all.", examples=[["young"]]
@@ -51,14 +55,18 @@ class CustomerState(StrictModel):
         description="Months that the state lasts after the latest entry. Default: until the customer leaves.",
         examples=[24],
     )
-    churn_factor: _Factor = Field(
+    churn_factor: Annotated[_Factor, Key(label=gettext_noop("factor on churn in the state {name}"))] = Field(
         1.0, description="Multiplier on the rate at which they switch banks.", examples=[0.5]
     )
     churn_per_year: _Rate | None = Field(
         None, description="Share of them who leave in a year, whatever their experience.", examples=[0.4]
     )
-    margin_factor: _Factor = Field(
-        1.0, description="Multiplier on their margin. It does not count as a price change.", examples=[1.5]
+    margin_factor: Annotated[_Factor, Key(label=gettext_noop("factor on the margin in the state {name}"))] = (
+        Field(
+            1.0,
+            description="Multiplier on their margin. It does not count as a price change.",
+            examples=[1.5],
+        )
     )
     visit_factor: Share = Field(
         1.0, description="Share of their usual visits that they make. Open cases continue.", examples=[0]
