@@ -9,11 +9,13 @@ from typing import TYPE_CHECKING, Any
 from journeysim.answer import format_currency
 from journeysim.language import (
     LANGUAGES,
+    _,
     get_language,
     translate_name,
     use_language,
 )
 from journeysim.pages.assembly import assemble_page
+from journeysim.word_of_mouth_models import MODELS
 
 if TYPE_CHECKING:
     from journeysim.errors import JourneySimError
@@ -68,6 +70,7 @@ def _translate_header(header: Mapping[str, Any], journey: Journey) -> dict[str, 
             name: translate_name(name).replace("_", " ") for name in (*journey.staff, *journey.touchpoints)
         },
         "options": [*map(translate_name, header["options"])],
+        "models": {name: _(entry.menu_label) for name, entry in MODELS.items()},
         # The currency follows an amount directly, so it includes any space.
         "currency": currency if get_language() == "zh" and not currency.isascii() else f" {currency}",
     }

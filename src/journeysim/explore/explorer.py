@@ -22,7 +22,7 @@ from journeysim.explore.memory import CacheSweeper
 from journeysim.explore.pool import WarmPool
 from journeysim.explore.preview import preview_branch
 from journeysim.explore.results import OptionFigures, Snapshot
-from journeysim.explore.scenarios import MODELS, Baseline, Source, load_baseline
+from journeysim.explore.scenarios import Baseline, Source, load_baseline
 from journeysim.explore.sliders import (
     Slider,
     check_values,
@@ -37,6 +37,7 @@ from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 from journeysim.utils.guesses import hint_at_arguments
+from journeysim.word_of_mouth_models import MODELS
 
 _MAX_CACHED_RESULTS = 24
 _SWEEP_INTERVAL = 12
@@ -81,8 +82,7 @@ class Explorer:
         12 months.
     customers : our number of customers. By default, this is the number in the scenario's market, or else an
         estimate from the visits. A map that cannot have a market gives only the figures for the branch.
-    model : the word-of-mouth model: ``cascade``, ``threshold``, ``well_mixed`` or ``none``. By default, the
-        scenario's model is used.
+    model : the word-of-mouth model, such as ``threshold``. By default, the scenario's model is used.
     replications : the number of replications; by default 16, or 30 without a market.
     jobs : the maximum number of worker processes, by default 2. With 1, the work stays in this process.
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any
 
 from journeysim.answer import estimate_customers
 from journeysim.errors import InputError, preview_value, suggest_name
@@ -25,7 +25,6 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
 from journeysim.scenario import (
     DEFAULT_OPTION_NAME,
     Option,
@@ -40,13 +39,12 @@ from journeysim.scenario import (
 from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.scenario_loader import parse_change
+from journeysim.word_of_mouth_models import MODELS
 
 Source = Scenario | Journey | str | Path | Mapping[str, Any]
 """A journey map or a scenario, either loaded or given as a file name or a dict."""
 
 WHAT_IF = "What if"
-MODELS: tuple[str, ...] = get_args(WordOfMouthForm.model_fields["model"].annotation)
-"""The names of the word-of-mouth models."""
 
 _COMPARISON_KEYS = ("description", "options", "baseline", "grid", "contrasts", "variants", "replications")
 """The keys of a scenario that describe its own comparison, which the what-if replaces."""
@@ -167,7 +165,7 @@ class Baseline:
         """
         if self.model is None:
             raise InputError.at("model", "this key requires a market")
-        if model not in MODELS:
+        if str(model) not in MODELS:
             problem = lazy_format("one of the values {} is required", ", ".join(MODELS))
             raise InputError.at("model", problem, preview_value(model))
         settings = {**self.data["market"].get("word_of_mouth", {}), "model": model}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Literal
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -11,6 +11,7 @@ from journeysim.cli.commands.runs import LanguageOption, PageFileOption
 from journeysim.cli.guard import choose_language, format_warnings, print_stderr
 from journeysim.examples import DEFAULT_MAP
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
+from journeysim.word_of_mouth_models import ModelName
 
 if TYPE_CHECKING:
     from journeysim.explore import Explorer
@@ -30,10 +31,10 @@ def explore(
         ),
     ] = None,
     model: Annotated[
-        Literal["cascade", "threshold", "well_mixed", "none"] | None,
+        ModelName | None,
         typer.Option(
             metavar="NAME",
-            help="Word-of-mouth model, in place of the scenario's: cascade, threshold, well_mixed or none.",
+            help="Word-of-mouth model, such as threshold, in place of the scenario's.",
         ),
     ] = None,
     file: PageFileOption = None,

@@ -217,7 +217,7 @@ function renderLabels() {
   setText($("#sign"), translate(state.sign < 0 ? "Show good stories" : "Show bad stories"));
   const [label, menu] = $("#model").children;
   setText(label, (menu.ariaLabel = translate("Word of mouth")));
-  for (const option of menu.options) setText(option, translate(MODEL_NAMES[option.value] ?? option.value));
+  for (const option of menu.options) setText(option, getLocalText().models[option.value]);
   const options = [($("#option").ariaLabel = translate("Choose an option")), ...getLocalText().options];
   options.forEach((name, i) => setText($("#option").options[i], name));
   if ($("#option").value !== (state.option ?? "")) $("#option").value = state.option ?? "";

@@ -7,12 +7,6 @@ const CALL_WORDING = {
   "*{n}* give up a day": "*{n}* hang up a day",
   "Visit volume": "Call volume",
 };
-const MODEL_NAMES = {
-  cascade: "between friends",
-  threshold: "heard from several",
-  well_mixed: "anyone to anyone",
-  none: "switched off",
-};
 const SLIDER_NAMES = {
   visits: "Visit volume",
   service_time: "Service time",
