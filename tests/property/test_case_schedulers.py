@@ -1,13 +1,12 @@
 """The compiled scheduler of open cases agrees with its reference in Python, bit for bit."""
 
 import json
-import random
 
 import numpy as np
 import pytest
 from polars.testing import assert_frame_equal
 from tests.support.branch.days import changed, differences, make_journey
-from tests.support.case_maps import draw_case_map
+from tests.support.case_maps import draw_back_office
 from tests.support.claims import MONDAY, claims, describe_days, work
 
 from journeysim.branch import (
@@ -29,25 +28,6 @@ SEEDS = [
     *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 24)),
     *(pytest.param(seed, marks=pytest.mark.claims) for seed in range(24, 200)),
 ]
-
-
-def draw_back_office(seed):
-    """Return a random map of applications, with further rules for the work on its files."""
-    data, luck = draw_case_map(seed), random.Random(f"back office {seed}")
-    check = data["touchpoints"]["check"]
-    team = check["served_by"]
-    mixture = [{"share": 0.5, "of": {"gamma": {"mean": "40 min", "cv": 0.5}}}, {"share": 0.5, "of": "9 min"}]
-    again = {"to": "check", "probability": luck.choice([0.3, 0.8])} | luck.choice([{}, {"after": "2 h"}])
-    changes = [
-        {f"staff.{team}.time_factor": luck.choice([0.7, 1.3]), f"staff.{team}.sickness_rate": 0.1},
-        {"touchpoints.check.service_time": {"mixture": mixture}, "touchpoints.check.wrap_up": "4 min"},
-        {"touchpoints.check.service_time": {"constant": "30 min"}},
-        {"touchpoints.check.next": [again, *check["next"]]},
-        {"touchpoints.check.starting_backlog": 6},
-        {"arrivals": {"per_hour": {"09:00": 5, "10:30": 0, "11:00": 2}}},
-        {"needs.in person.promised_within": "2 working days"},
-    ]
-    return changed(data, {k: v for change in changes if luck.random() < 0.3 for k, v in change.items()})
 
 
 def simulate(maps, engine):

@@ -10,6 +10,7 @@ from journeysim.answer.case_ledger import build_cases_table, build_timeline, ord
 from journeysim.branch import list_open_days, list_warm_up_days
 from journeysim.experience import score_replication
 from journeysim.market import load_behaviour
+from tests.support.branch.days import changed
 from tests.support.claims import MONDAY
 
 BEHAVIOUR = load_behaviour().behaviour
@@ -116,3 +117,23 @@ def draw_case_map(seed):
             data["touchpoints"][name] = step
     used = {step.get("served_by") for step in data["touchpoints"].values()}
     return data | {"staff": {name: group for name, group in data["staff"].items() if name in used}}
+
+
+def draw_back_office(seed):
+    """Return a random map of applications, with further rules for the work on its files."""
+    data, luck = draw_case_map(seed), random.Random(f"back office {seed}")
+    check = data["touchpoints"]["check"]
+    team = check["served_by"]
+    mixture = [{"share": 0.5, "of": {"gamma": {"mean": "40 min", "cv": 0.5}}}, {"share": 0.5, "of": "9 min"}]
+    again = {"to": "check", "probability": luck.choice([0.3, 0.8])} | luck.choice([{}, {"after": "2 h"}])
+    changes = [
+        {f"staff.{team}.time_factor": luck.choice([0.7, 1.3]), f"staff.{team}.sickness_rate": 0.1},
+        {"touchpoints.check.service_time": {"mixture": mixture}, "touchpoints.check.wrap_up": "4 min"},
+        {"touchpoints.check.service_time": {"constant": "30 min"}},
+        {"touchpoints.check.next": [again, *check["next"]]},
+        {"touchpoints.check.starting_backlog": 6},
+        {"arrivals": {"per_hour": {"09:00": 5, "10:30": 0, "11:00": 2}}},
+        {"needs.in person.promised_within": "2 working days"},
+        {"needs.in person.promised_within": "3 days", "needs.in person.promised_from": "check"},
+    ]
+    return changed(data, {k: v for change in changes if luck.random() < 0.3 for k, v in change.items()})

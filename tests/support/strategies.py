@@ -88,7 +88,13 @@ def families(draw: st.DrawFn, low: float = 0.2, high: float = 12) -> Data:
         values = draw(st.lists(st.integers(1, 12), min_size=1, max_size=4))
         return {kind: {"values": values, "unit": draw(st.sampled_from(["min", "min", "s"]))}}
     if kind == "weibull":
-        return {kind: draw(st.sampled_from([{"mean": mean, "shape": 1.2}, {"scale": mean, "shape": 0.8}]))}
+        return {
+            kind: draw(
+                st.sampled_from(
+                    [{"mean": mean, "shape": 1.2}, {"scale": mean, "shape": 0.8}, {"mean": mean, "cv": cv}]
+                )
+            )
+        }
     if kind == "gamma":
         return {kind: draw(st.sampled_from([{"mean": mean, "cv": cv}, {"shape": 2, "scale": mean}]))}
     return {kind: draw(st.sampled_from([{"mean": mean, "cv": cv}, {"median": mean, "sigma": 0.4}]))}
@@ -451,6 +457,9 @@ def _add_daily_variation(draw: st.DrawFn, data: Data) -> None:
     for segment in data["segments"].values():
         if _chance(draw, 3):
             segment["head_start"] = draw(minutes(0.5, 5))
+    for need in data["needs"].values():
+        if _chance(draw, 4):
+            need["priority"] = draw(st.integers(-1, 3))
 
 
 def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
