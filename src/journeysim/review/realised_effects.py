@@ -51,6 +51,7 @@ from journeysim.journey import (
     use_recorded_days,
     use_typical_days,
 )
+from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.language import lazy_format
 from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.scenario import ALL_BRANCHES, load_scenario
@@ -194,7 +195,7 @@ def find_implemented_options(
     implemented, problems = dict[Path, list[ImplementedChange]](), dict[str, str]()
     for question in sorted({*folder.glob("*.yaml")}.difference(maps, [folder / SETTINGS_FILE])):
         try:
-            document = read_document(question).data
+            document = gather_changes(read_document(question), []).data
             map_name = str(document.get("journey") if isinstance(document, dict) else None)
             if map_name == ALL_BRANCHES and _has_implemented_option(document):
                 problems[question.name] = lazy_format(

@@ -244,7 +244,7 @@ def parse_day_terms(key: str, names: Container[str] = ()) -> list[str]:
     terms: list[str] = []
     for term in map(str.strip, key.split(",")):
         parts = [term] if term in names else [part.strip() for part in re.split("[，、和]", term)]
-        normalised = [(part,) if part in names else _normalise_day_term(part) for part in parts]
+        normalised = [(part,) if part in names else normalise_day_term(part) for part in parts]
         # Unrecognised text is a custom day name, which can contain Chinese separators, so it is not split.
         terms += chain.from_iterable(normalised) if all(normalised) else [term]
     return terms
@@ -265,7 +265,7 @@ _DATES = re.compile(
 
 
 @lru_cache(maxsize=4096)
-def _normalise_day_term(text: str) -> tuple[str, ...]:
+def normalise_day_term(text: str) -> tuple[str, ...]:
     """Convert an informal description of days to the notation used in journey maps.
 
     Return an empty tuple if the description is ambiguous or not recognised.
@@ -284,7 +284,7 @@ def _normalise_day_term(text: str) -> tuple[str, ...]:
         written = "..".join(dict.fromkeys("{}-{:02}-{:02}".format(*day) for day in (begin, end)))
         return (written,) if _compile_date_predicate(written) is not None else ()
     if (match := _QUALIFIED_DAY.fullmatch(text)) and (match[1] or match[3]):
-        return tuple(f"{match[1] or ''}{term}{match[3] or ''}" for term in _normalise_day_term(match[2]))
+        return tuple(f"{match[1] or ''}{term}{match[3] or ''}" for term in normalise_day_term(match[2]))
     ends = RANGE_SEPARATOR.split(text.removeprefix("每").removeprefix("逢"))
     weekdays = [WEEKDAYS[day] for end in ends if (day := parse_weekday(end)) is not None]
     is_plain = len(weekdays) == len(ends) < 3 and not re.search(r"\d", text)

@@ -16,6 +16,7 @@ from typing import Annotated, Any, ClassVar, Literal
 import numpy as np
 from pydantic import BaseModel, Field, PrivateAttr, ValidationError, model_validator
 
+from journeysim.errors import format_inline_value
 from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     MAX_DURATION_MIN,
@@ -400,20 +401,13 @@ class DistributionBase(StrictModel):
                 cls.model_validate({family: parameters})
                 raise make_value_error(
                     "a distribution is required",
-                    lazy_format("write {}", _format_inline({family: parameters})),
+                    lazy_format("write {}", format_inline_value({family: parameters})),
                 )
         family = "exponential" if "exponential" in cls.model_fields else "normal"
         example = {family: (cls.model_fields[family].examples or [""])[0]}
         raise make_value_error(
-            "a distribution is required", lazy_format("for example {}", _format_inline(example))
+            "a distribution is required", lazy_format("for example {}", format_inline_value(example))
         )
-
-
-def _format_inline(value: Any) -> str:
-    """Format plain data as one line of YAML, abbreviating lists to ``[…]``."""
-    if isinstance(value, dict):
-        return f"{{{', '.join(f'{key}: {_format_inline(inner)}' for key, inner in value.items())}}}"
-    return "[…]" if isinstance(value, list) else str(value)
 
 
 class MixtureComponent(StrictModel):

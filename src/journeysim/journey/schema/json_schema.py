@@ -17,8 +17,12 @@ from pydantic import BaseModel
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core import core_schema
 
+from journeysim.journey.schema.distributions import DISTRIBUTION_FAMILIES
+from journeysim.journey.schema.key_hints import is_change_path
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.sketch import ARRIVAL_RATE, DURATION_RANGE
+from journeysim.journey.schema.other_forms import ARRIVAL_RATE
+from journeysim.journey.schema.sketch import DURATION_RANGE
+from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.scalars import DURATION_PATTERN
 
 
@@ -71,6 +75,7 @@ def to_json_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
     """
     schema = _clean_schema(model.model_json_schema(schema_generator=_SchemaGenerator))
     _allow_short_maps(schema)
+    _allow_other_forms(schema.get("$defs", {}))
     return {"$schema": GenerateJsonSchema.schema_dialect, "title": title, **schema}
 
 
@@ -92,6 +97,35 @@ def _allow_short_maps(schema: dict[str, Any]) -> None:
     shares["propertyNames"] = {"not": {"enum": list(kinds["RoutingRule"]["properties"])}}
     forms = [rules.pop("items"), shares]
     rules["anyOf"] = [{"type": rules.pop("type"), "items": {"anyOf": forms}}, *forms]
+
+
+def _allow_other_forms(kinds: dict[str, Any]) -> None:
+    """Make a schema's definitions accept what `other_forms` translates."""
+    paths = "|".join(filter(is_change_path, get_model_fields(Journey)))
+    for kind in kinds.keys() & {"OptionFile", "VariantFile"}:
+        kinds[kind]["patternProperties"] = {rf"\.|^({paths})$": {}}
+    if "Touchpoint" not in kinds:
+        return
+    parameters: dict[str, Any] = {"distribution": {"enum": [*DISTRIBUTION_FAMILIES[:-1]]}}
+    for keys in (
+        kinds[name]["properties"] for name in map(str.title, DISTRIBUTION_FAMILIES) if name in kinds
+    ):
+        keys.update({"sd": kinds["Normal"]["properties"]["sd"]} if "cv" in keys else {})
+        parameters |= keys
+    for kind in ("Distribution", "LatenessDistribution"):  # as patterns, which editors do not offer
+        kinds[kind]["patternProperties"] = {f"^{key}$": form for key, form in parameters.items()}
+        kinds[kind].pop("required", None)
+    queue = kinds["Touchpoint"]["properties"]["queue"]
+    queue["anyOf"] = [{"type": queue.pop("type")}, {"$ref": "#/$defs/Queue"}]
+    rate = {"type": ["number", "string"], "minimum": 0, "pattern": ARRIVAL_RATE}
+    by_range = {"type": "object", "propertyNames": {"pattern": r"^\d\d:\d\d"}, "additionalProperties": rate}
+    kinds["Arrivals"]["additionalProperties"] = {"anyOf": [rate | {"type": "string"}, by_range]}
+    by_day = {
+        "type": "object",
+        "propertyNames": {"pattern": "^[^:]*$"},
+        "additionalProperties": {"anyOf": [rate, by_range]},
+    }
+    kinds["Arrivals"]["properties"]["per_hour"]["anyOf"] += [by_range, by_day]
 
 
 def build_journey_schema() -> dict[str, Any]:

@@ -5,30 +5,44 @@ from __future__ import annotations
 import math
 import os
 import re
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Union, get_type_hints
+from typing import Any
 from unicodedata import normalize
 
 from pydantic import BaseModel, ValidationError
-from pydantic.fields import FieldInfo
 
-from journeysim.errors import InputError, Problem, find_closest_name, preview_value, suggest_name
+from journeysim.errors import (
+    InputError,
+    Problem,
+    find_closest_name,
+    format_inline_value,
+    preview_value,
+    suggest_name,
+)
 from journeysim.examples import find_shipped_file
-from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
+from journeysim.journey.schema.bounds import with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
-from journeysim.journey.schema.key_hints import KEY_ADVICE, NAMESAKES, find_intended_key, means
+from journeysim.journey.schema.field_types import (
+    find_model,
+    find_type,
+    get_type_fields,
+    strip_union_tags,
+)
+from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
+from journeysim.journey.schema.mends import UnknownKey, is_valid_for, nest_parameters
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.keys import get_model_fields, iter_model_types, iter_union_members
+from journeysim.journey.schema.touchpoints import LEAVE
+from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
-from journeysim.journey.yaml.scalars import TAG_PREFIX
-from journeysim.language import gettext_noop, join_with_commas, lazy_format
+from journeysim.language import gettext_noop, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
 
 
 UNKNOWN_KEY = gettext_noop("unknown key")
+IDLE_GROUP_HINT = gettext_noop("name this group in a step's served_by, or remove the group")
 SHORT_EXAMPLES: dict[str | int, str] = {
     "arrivals": "arrivals: 12 per hour",
     "service_time": "service_time: 8 min",
@@ -45,7 +59,7 @@ def make_problem(
     """
     place = document.where_key(loc) if key else document.where(loc)
     return Problem(
-        place.file, place.line, place.column, format_loc(document.spell(loc)), problem, found, hint
+        place.file, place.line, place.column, format_loc(document.trace(loc)), problem, found, hint
     )
 
 
@@ -157,7 +171,7 @@ class MapChecker:
         """
         names = [*self.list_names(section), *also]
         if name not in names and (section,) not in self.invalid_locs:
-            hint = suggest_name(name, names)
+            hint = suggest_name(LEAVE if LEAVE in also and name.lower() in EXIT_WORDS else name, names)
             several = re.split(r"\s*[,;，、；]\s*", name)
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
@@ -231,40 +245,8 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
 
 def locate_intended_key(loc: Loc, data: Any, model: type[BaseModel]) -> Loc:
     """Return the location of the key that an unknown key probably means, or ``loc`` if there is none."""
-    fields = _list_keys(find_type(model, loc[:-1]))
+    fields = get_type_fields(find_type(model, loc[:-1]))
     return *loc[:-1], find_intended_key(str(loc[-1]), fields, get_nested(data, loc[:-1]) or ()) or loc[-1]
-
-
-def _list_keys(kind: Any) -> dict[str, FieldInfo]:
-    """Return the fields of the models that a type allows."""
-    return {key: field for model in iter_model_types(kind) for key, field in get_model_fields(model).items()}
-
-
-def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
-    """Return a hint with the key that an unknown name probably means, or else with all valid keys.
-
-    ``kind`` is the type of the mapping, and ``present`` holds the keys that it has already.
-    """
-    fields = _list_keys(kind)
-    if "set" in fields and "." in name:
-        return gettext_noop("put changes to the map under set")
-    for model in iter_model_types(kind):
-        if advice := KEY_ADVICE.get((model.__name__, name)):
-            return advice
-    below = [
-        (inner, outer)
-        for outer, field in fields.items()
-        for inner in _list_keys(field.annotation)
-        if means(name, inner)
-    ]
-    if below and not any(means(name, key) for key in fields):
-        return lazy_format("did you mean {} under {}?", *below[-1])
-    if key := find_intended_key(name, fields, present):
-        return lazy_format("did you mean {}?", key)
-    for model in iter_model_types(kind):
-        if model.__name__ in NAMESAKES:
-            return lazy_format(NAMESAKES[model.__name__], join_with_commas(list(fields)))
-    return lazy_format("known: {}", join_with_commas(list(fields))) if fields else ""
 
 
 def _suggest_dotted_path(document: Document, loc: Loc) -> str:
@@ -300,9 +282,7 @@ def _convert_error_detail(
             document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True
         )
     if kind == "extra_forbidden":
-        hint = build_key_hint(
-            str(loc[-1]), find_type(model, loc[:-1]), get_nested(document.data, loc[:-1]) or ()
-        )
+        hint = UnknownKey(document, model, loc).find_mend().hint
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
@@ -323,7 +303,7 @@ def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
     if document.implied and loc[-1] in SHORT_EXAMPLES:
         hint = lazy_format("for example {}", SHORT_EXAMPLES[loc[-1]])
     elif document.implied and loc[-1] == "serves":
-        hint = gettext_noop("name this group in a step's served_by, or remove the group")
+        hint = IDLE_GROUP_HINT
     if dotted := _suggest_dotted_path(document, loc[:-1]):
         hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
     problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
@@ -341,12 +321,22 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
     if kind == "model_type" and loc == ("arrivals",) and document.implied:
         hint = lazy_format("for example {}", SHORT_EXAMPLES["arrivals"])
     if kind == "literal_error" and isinstance(value, str):
-        closest_word = find_closest_name(
-            normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"])
+        words = re.findall(r"'([^']+)'", context["expected"])
+        closest_word = find_closest_name(normalize("NFKC", value), words) or next(
+            (word for word in words if word in value), None
         )
         hint = lazy_format("did you mean {}?", closest_word) if closest_word else ""
+    if isinstance(value, str) and (nested := nest_parameters(value, find_model(model, loc))):
+        hint = lazy_format("write {}", format_inline_value(nested))
     if kind == "dict_type" and isinstance(value, list):
         hint = "remove the - before each name"
+        if value and (name := get_nested(value, (0, "name"))):
+            hint = lazy_format("replace {} with {}", f"- name: {name}", f"{name}:")
+    if loc == ("day_types",) and isinstance(value, int):  # under its former name
+        hint = lazy_format("move it to {} in the scenario", "days")
+    for key, first in [*get_model_fields(find_model(model, loc)).items()][:1] if kind == "model_type" else ():
+        if is_valid_for(first, value) and not is_valid_for(first, "?"):  # any text would pass
+            hint = lazy_format("write {}", format_inline_value({key: value}))
     if kind == "tuple_type" and isinstance(value, str):
         hint = lazy_format("write [{}]", value)
     return hint
@@ -425,45 +415,3 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
     if parent is None and len(needed) == 1 and needed[0][1].examples:
         return lazy_format("for example {}", f"{{{needed[0][0]}: {preview_value(needed[0][1].examples[0])}}}")
     return ""
-
-
-def strip_union_tags(loc: Iterable[str | int]) -> Loc:
-    """Convert a pydantic error location to a path of YAML keys.
-
-    The tags that pydantic inserts to name a member of a union are removed.
-    """
-    return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_PREFIX)))
-
-
-def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
-    """Return the pydantic model of the value at ``loc``, or None if that value is not a model."""
-    return next(iter(iter_model_types(find_type(model, loc))), None)
-
-
-def find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
-    """Return the type that the schema expects for a YAML key, or None if the key is unknown.
-
-    The type includes its constraints.
-    """
-    current: Any = model
-    for part in strip_union_tags(loc):
-        current = get_entry_type(current, part)
-    return current
-
-
-def get_entry_type(annotation: Any, part: str | int) -> Any:
-    """Return the type of one entry within a container or model type, or None if there is none."""
-    for model in iter_model_types(annotation):
-        if part in (fields := get_model_fields(model)):
-            return get_annotated_type(fields[str(part)])
-        if model.model_config.get("extra") == "allow":
-            return get_type_hints(model, include_extras=True)["__pydantic_extra__"].__args__[1]
-    containers = dict if isinstance(part, str) else (tuple, list)
-    place = 1 if isinstance(part, str) else 0
-    entries = tuple(
-        inner.__args__[place]
-        for inner in iter_union_members(annotation)
-        if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
-    )
-    # There can be several types, because values by time of day and values by day are both mappings.
-    return Union[entries] if entries else None  # noqa: UP007 -- | cannot unpack a tuple of types

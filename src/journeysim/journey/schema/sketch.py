@@ -19,26 +19,27 @@ from pydantic import TypeAdapter, ValidationError
 from journeysim.journey.calendar.days import Hours, HoursByDay
 from journeysim.journey.schema.demand import LatenessDistribution
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import find_model
+from journeysim.journey.schema.other_forms import ARRIVAL_RATE, DAILY, OWN_QUEUE, FormTranslator
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS, RoutingRule, Touchpoint
 from journeysim.journey.yaml.keys import collect_keys
-from journeysim.journey.yaml.reader import Document, Implied, Loc, NodePosition, get_entries, get_nested
+from journeysim.journey.yaml.reader import (
+    Document,
+    Loc,
+    get_entries,
+    get_nested,
+    with_nested,
+)
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 
 DEFAULT_HOURS = {"mon-fri": "09:00-17:00"}
 DEFAULT_SEGMENT, DEFAULT_NEED = "customers", "visit"
 DEFAULT_CV = 0.5
 """The coefficient of variation of a bare duration (an assumption), unless it is exponential."""
-ARRIVAL_RATE = (
-    r"^(?:(\d+(?:\.\d+)?) *(?:[a-z]+ |人)? *(?:per |an? |/ *)(?:h|hour|小时|day|天)"
-    r"|每(?:小时|天) *(\d+(?:\.\d+)?) *人?)$"
-)
-"""The pattern of the short form of ``arrivals``, such as ``12 per hour`` or ``100 patients a day``."""
 DURATION_RANGE = r"^(\d+(?:\.\d+)?) *(?:[-–~～到至]|to) *(\d+(?:\.\d+)? *([^\s\d.]+))$"
 """The pattern of the short form of a uniform distribution, such as ``5-10 min``."""
-_DAILY = re.compile("day$|天")
 _CHINESE_NAMES = {("segments", DEFAULT_SEGMENT): "客户", ("needs", DEFAULT_NEED): "办理业务"}
 _HEADCOUNT_KEYS = frozenset(StaffGroup.list_keys("roster", "contracts"))
 
@@ -90,20 +91,14 @@ def _undo(document: Document, kept: set[Loc]) -> Any:
         has_new_hours = implied.default == "even" and implied.value != {
             "per_hour": _convert_rate(implied.written, get_nested(document.data, ("hours",)))
         }
-        if loc not in kept and not (has_shifts or has_new_hours) and get_nested(data, loc) == implied.value:
-            data = _with_value(data, loc, implied.written)
+        has_changed_queue = implied.default == OWN_QUEUE and implied.value in get_entries(data, "queues")
+        if (
+            loc not in kept
+            and not (has_shifts or has_new_hours or has_changed_queue)
+            and get_nested(data, loc) == implied.value
+        ):
+            data = with_nested(data, loc, implied.written)
     return data
-
-
-def _with_value(data: Any, loc: Loc, value: Any) -> Any:
-    """Return nested data with one value set or, for None, removed. Unchanged parts are shared."""
-    if not loc:
-        return value
-    changed = data.copy()
-    changed[loc[0]] = _with_value(get_nested(data, loc[:1]), loc[1:], value)
-    if changed[loc[0]] is None:
-        del changed[loc[0]]
-    return changed
 
 
 def _as_list(value: Any) -> list[Any]:
@@ -126,7 +121,7 @@ def _is_in_written_order(data: Any) -> bool:
 def _convert_rate(rate: str, hours: Any) -> float | dict[str, float]:
     """Return the arrivals per hour of an `ARRIVAL_RATE`, by day if a daily number meets unequal hours."""
     customers = float(re.sub(ARRIVAL_RATE, r"\1\2", rate))
-    if not _DAILY.search(rate):
+    if not DAILY.search(rate):
         return customers
     try:
         lines = TypeAdapter[Hours](HoursByDay).validate_python(hours or DEFAULT_HOURS).lines
@@ -162,52 +157,12 @@ def _find_distribution_type(loc: Loc) -> type | None:
     return model if model in (Distribution, LatenessDistribution) else None
 
 
-class _Completer:
+class _Completer(FormTranslator):
     """A helper that fills in a map's values, remembering what each one replaces."""
 
     def __init__(self, document: Document) -> None:
-        self._original = document
-        self._data = document.data
-        self._marks = dict(document.marks)
-        self._implied = dict(document.implied)
+        super().__init__(document)
         self._expand_steps()
-
-    @property
-    def document(self) -> Document:
-        return replace(self._original, data=self._data, marks=self._marks, implied=self._implied)
-
-    def _get(self, *loc: str | int) -> Any:
-        return get_nested(self._data, loc)
-
-    def _list_entries(self, section: str) -> list[tuple[str, dict[str, Any]]]:
-        return [each for each in get_entries(self._data, section).items() if isinstance(each[1], dict)]
-
-    def _put(self, loc: Loc, value: Any, default: str = "", cause: Loc = ()) -> None:
-        """Set a value. Its errors point to ``cause``, and ``default`` is its kind in `DEFAULT_TEXTS`."""
-        old, earlier = self._get(*loc), self._implied.pop(loc, None)
-        self._implied[loc] = Implied(
-            value, earlier.written if earlier and earlier.value == old else old, default
-        )
-        self._data = _with_value(self._data, loc, value)
-        if cause and old is None:
-            self._marks[loc] = NodePosition(self.document.where(cause))
-
-    def _assume(self, loc: Loc, value: Any, default: str = "", cause: Loc = ()) -> None:
-        """Set a value unless the map has it, or has something invalid in its place."""
-        if self._get(*loc) is not None or loc in self._original.refused:
-            return
-        if len(loc) > 1:
-            self._assume(loc[:-1], {}, cause=cause)
-        if isinstance(self._get(*loc[:-1]), dict):
-            self._put(loc, value, default, cause)
-
-    def _wrap(self, loc: Loc, key: str | int) -> None:
-        """Move a value into a new mapping under ``key``, or into a new list."""
-        value = self._get(*loc)
-        self._marks |= {
-            (*loc, key, *at): mark._replace(written=()) for at, mark in self.document.part(loc).marks.items()
-        }
-        self._put(loc, {key: value} if isinstance(key, str) else [value])
 
     def _expand_steps(self) -> None:
         steps = self._get("touchpoints")
@@ -249,13 +204,14 @@ class _Completer:
 
     def _expand_short_forms(self) -> None:
         if isinstance(rate := self._get("arrivals"), str) and re.match(ARRIVAL_RATE, rate):
-            default = "even" if _DAILY.search(rate) else ""
+            default = "even" if DAILY.search(rate) else ""
             self._put(("arrivals",), {"per_hour": _convert_rate(rate, self._get("hours"))}, default)
         for name, group in get_entries(self._data, "staff").items():
             if isinstance(group, int | float):
                 self._wrap(("staff", name), "count")
         for name, _ in self._list_entries("touchpoints"):
             self._expand_routes(("touchpoints", name, "next"))
+        self.translate_forms()
         for loc, mean in list(_find_durations(self._data)):
             if (kind := _find_distribution_type(loc)) and (bounds := _split_range(mean)):
                 self._put(loc, {"uniform": bounds})

@@ -29,6 +29,7 @@ from journeysim.journey import (
     apply_patches,
     convert_validation_error,
     expand_percentages,
+    format_first_change,
     format_loc,
     format_map_duration,
     get_nested,
@@ -40,6 +41,8 @@ from journeysim.journey import (
     sort_problems,
     to_json_schema,
 )
+from journeysim.journey.schema.mends import UnknownKey
+from journeysim.journey.yaml.key_names import import_format
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour
 from journeysim.market.parameters.former_presets import (
@@ -467,6 +470,14 @@ def _find_preset_by_title(name: object) -> str:
     )
 
 
+def _suggest_choice_key(scenario: Document, loc: Loc) -> str:
+    """Return the hint for an unknown key beside ``preset``, which may be a parameter."""
+    if loc[-1] in _BEHAVIOUR_KEYS or "." in str(loc[-1]):
+        change = format_first_change(f"{BEHAVIOUR_KEY}.{loc[-1]}", get_nested(scenario.data, loc))
+        return lazy_format("move it under set at the top of the scenario, as {}", change)
+    return UnknownKey(scenario, import_format().ScenarioFile, loc).find_mend().hint
+
+
 def _read_behaviour_choice(
     scenario: Document, loc: Loc, value: dict[str, Any]
 ) -> tuple[BehaviourSource | None, list[Problem]]:
@@ -475,7 +486,9 @@ def _read_behaviour_choice(
     The mapping has the key ``preset`` or ``file``, and optionally ``set``.
     """
     problems = [
-        make_problem(scenario, (*loc, key), "unknown key", "", suggest_name(key, _CHOICE_KEYS), key=True)
+        make_problem(
+            scenario, (*loc, key), "unknown key", "", _suggest_choice_key(scenario, (*loc, key)), key=True
+        )
         for key in value
         if key not in _CHOICE_KEYS
     ]

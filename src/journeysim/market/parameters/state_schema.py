@@ -42,7 +42,8 @@ class CustomerState(StrictModel):
     initial_share: Annotated[Share | None, Key(label=gettext_noop("initial share of the state {name}"))] = (
         Field(
             None,
-            description="Share of customers in the state on the first day. Default: none, but the warm-up fills "
+            description="Share of customers in the state on the first day. Default: none, but the "
+            "warm-up fills "
             "a state of the baseline that has `months`.",
             examples=[0.1],
         )

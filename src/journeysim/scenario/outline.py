@@ -1,0 +1,42 @@
+"""One error for a file that mixes up a scenario and its map, instead of one for each of its keys."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from journeysim.errors import Problem
+from journeysim.journey import Document, make_problem
+from journeysim.journey.schema.key_hints import find_intended_key
+from journeysim.journey.yaml.reader import get_entries
+from journeysim.language import join_with_commas, lazy_format
+from journeysim.scenario.file_format import ScenarioFile
+
+
+def mend_outline(document: Document, problems: list[Problem]) -> Document:
+    """Report a scenario that lacks its name or has its map's keys at the top, and return it as meant."""
+    data, fields = dict(get_entries(document.data)), ScenarioFile.model_fields
+    is_nested = isinstance(data.get("journey"), dict)
+    if "lesson" in data or not (
+        is_nested or data.keys() & {"scenario", "options", "market", "replications", "seed"}
+    ):
+        return document
+    if "scenario" not in data and ("scenario",) not in document.refused:
+        name = next((key for key in data if find_intended_key(key, fields) == "scenario"), "")
+        hint = (
+            lazy_format("replace {} with {}", name, "scenario")
+            if name
+            else lazy_format("add the line {}", "scenario: What if")
+        )
+        problems.append(
+            make_problem(document, (), lazy_format("the key {} is missing", "scenario"), "", hint)
+        )
+        data["scenario"] = data.pop(name, "What if")
+    if "touchpoints" in data and not is_nested:
+        keys = [key for key in data if key == "journey" or key not in fields]
+        hint = lazy_format("add a line journey: and indent these keys below it: {}", join_with_commas(keys))
+        problem = "a scenario needs its map under the key journey"
+        problems.append(make_problem(document, (keys[0],), problem, "", hint, key=True))
+        marks = {("journey", *loc): mark for loc, mark in document.marks.items()}
+        document = replace(document, marks={**document.marks, **marks})
+        data["journey"] = {key: data.pop(key) for key in keys}
+    return replace(document, data=data)
