@@ -54,11 +54,17 @@ def compute_result(name: str) -> dict[str, Any]:
 
 def list_changes(before: dict[str, Any], now: dict[str, Any]) -> list[str]:
     """Return what differs, to 7 digits: 9 are stored, and processors agree to 10."""
+    if before.get("id") != now["id"]:
+        return ["id"]
     return [
         key
-        for key in before | now
-        if now.get(key) != pytest.approx(before.get(key), rel=1e-7, abs=1e-7, nan_ok=True)
+        for key in sorted({*before, *now} - {"id"})
+        if _to_numbers(now, key) != pytest.approx(_to_numbers(before, key), rel=1e-7, abs=1e-7, nan_ok=True)
     ]
+
+
+def _to_numbers(result: dict[str, Any], metric: str) -> list[float]:
+    return [float("nan") if value is None else value for value in result.get(metric, ())]
 
 
 @pytest.mark.slow

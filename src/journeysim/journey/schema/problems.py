@@ -334,7 +334,9 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
             hint = lazy_format("replace {} with {}", f"- name: {name}", f"{name}:")
     if loc == ("day_types",) and isinstance(value, int):  # under its former name
         hint = lazy_format("move it to {} in the scenario", "days")
-    for key, first in [*get_model_fields(find_model(model, loc)).items()][:1] if kind == "model_type" else ():
+    fields = [*get_model_fields(find_model(model, loc)).items()]
+    if kind == "model_type" and fields and not any(other.is_required() for _, other in fields[1:]):
+        key, first = fields[0]
         if is_valid_for(first, value) and not is_valid_for(first, "?"):  # any text would pass
             hint = lazy_format("write {}", format_inline_value({key: value}))
     if kind == "tuple_type" and isinstance(value, str):

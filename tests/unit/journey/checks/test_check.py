@@ -77,17 +77,17 @@ REFUSED = {
     "queue": ("queue: vip_line", "queue: vip_lin", "touchpoints.vip_counter.queue: unknown queue, found vip_lin, hint: did you mean vip_line?"),
     "touchpoint for its queue": ("queue: vip_line", "queue: adviser", "touchpoints.vip_counter.queue: unknown queue, found adviser, hint: did you mean adviser_line?"),
     "new queue": ("queue: vip_line", "queue: machine_line", "touchpoints.vip_counter.queue: unknown queue, found machine_line, hint: did you mean counter_line? If not, add machine_line: {} under queues"),
-    "list without brackets": ("serves: [vip_line, counter_line]", "serves: vip_line, counter_line", "staff.tellers.serves[1]: unknown queue, found vip_line, counter_line, hint: write [vip_line, counter_line]"),
+    "list without brackets": ("serves: [vip_line, counter_line]", "serves: vip_line, counter_line", "staff.tellers.serves: unknown queue, found vip_line, counter_line, hint: write [vip_line, counter_line]"),
     "unknown destination": ("if_failed: counter", "if_failed: conter", "touchpoints.kiosk.if_failed: unknown touchpoint, found conter, hint: did you mean counter?"),
     "rule": ("{to: adviser,", "{to: advisor,", "touchpoints.counter.next[1].to: unknown touchpoint, found advisor, hint: did you mean adviser?"),
     "split after abandonment": ("if_failed: counter", "if_failed: counter\n    if_abandoned: {kiosk: 0.3, leave: 0.8}", ("touchpoints.kiosk.if_abandoned: these shares must sum to 1, found 1.1, hint: the total is 0.1 too "
         "high, so adjust another share as well")),
     "rule's split": ("{kiosk: 0.6,", "{kiosks: 0.6,", "touchpoints.welcome.next[2].to.kiosks: unknown touchpoint, found kiosks, hint: did you mean kiosk?"),
-    "rule's segment": ("when: {segment: vip}", "when: {segment: [regular, vlp]}", "touchpoints.welcome.next[1].when.segment: unknown segment, found vlp, hint: did you mean vip?"),
+    "rule's segment": ("when: {segment: vip}", "when: {segment: [regular, vlp]}", "touchpoints.welcome.next[1].when.segment[2]: unknown segment, found vlp, hint: did you mean vip?"),
     "rule's need": ("when: {need: cash}", "when: {need: csh}", "touchpoints.welcome.next[2].when.need: unknown need, found csh, hint: did you mean cash?"),
     "serves": ("serves: [adviser_line]", "serves: [adviser_lines, adviser_line]", "staff.advisers.serves[1]: unknown queue, found adviser_lines, hint: did you mean adviser_line?"),
     "length alone": ("serves: [adviser_line]", "serves: [{adviser_line: 6}]", ("staff.advisers.serves[1].adviser_line: entries of the form key: value are required, found 6, hint: "
-        "for example {from_length: 6}")),
+        "write {from_length: 6}")),
     "serves twice": ("serves: [adviser_line]", "serves: [adviser_line, adviser_line]", "staff.advisers.serves[2]: this queue is listed twice, found adviser_line"),
     "unserved": ("serves: [adviser_line]", "serves: [door]", ("queues.adviser_line: no staff group serves this queue, hint: list adviser_line under serves in a "
         "staff group")),
