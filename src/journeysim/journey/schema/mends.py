@@ -89,7 +89,7 @@ class UnknownKey:
         if key and not (means(self.name, key) or _suits(self.fields[key], self.value)):
             key = key if self.rest is not None or find_closest_name(self.name, [key], 0.74) else None
         home = min(self._iter_homes(), default=None)
-        if self.rest is None and (mend := self._rewrite()):
+        if self.rest is None and not (key and self.owner in _CHOICES) and (mend := self._rewrite()):
             return mend
         if advice := KEY_ADVICE.get((self.owner, self.name)):
             return Mend(advice)
@@ -297,7 +297,7 @@ def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any]
     entries, families = dict(get_entries(value)), [*_CHOICES[model.__name__], *model.model_fields]
     for key in entries.keys() & {"distribution", "dist", "type", "kind", "model", "分布"}:
         families = [find_closest_name(str(entries.pop(key)), model.model_fields) or ""]
-    for family in families:
+    for family in () if any(map(get_entries, entries.values())) else families:
         fields = get_model_fields(find_model(model, (family,)))
         by_place = {str(number): key.replace("cv", "sd") for number, key in enumerate(fields)}
         keys = [*fields, *(["sd"] if "cv" in fields else [])]
