@@ -177,7 +177,7 @@ class FormTranslator(MapRewriter):
         if failed:
             self._original = replace(self._original, unspaced={**self._original.unspaced, loc: (*failed,)})
             return _STAND_IN
-        times = {time % MINUTES_PER_DAY for each in (*ranges, *steps) for time in each[:-1]}
+        times = {int(time) % MINUTES_PER_DAY for each in (*ranges, *steps) for time in each[:-1]}
         return {
             format_time(time): next(
                 (rate for start, end, rate in ranges if start <= time < end),
