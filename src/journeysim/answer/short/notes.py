@@ -29,6 +29,7 @@ from journeysim.answer.wording.phrases import describe_parameter, join_all
 from journeysim.answer.wording.sentences import TechnicalNote, phrase_findings
 from journeysim.language import _, capitalise, gettext_noop, join_sentences
 from journeysim.utils.text_tables import measure_display_width
+from journeysim.word_of_mouth_models import MODELS
 
 MAX_NOTES = 3
 _MAX_NOTE_WIDTH = 190
@@ -86,11 +87,6 @@ _NAMING_FACTS = ("option", "options", "other", "event", "events", "contrast")
 _HARMS_WITHOUT_ROW = (
     "price_rises", "worse_hours", "pay_cut", "fewer_paid_hours", "shorter_break", "no_break",
 )  # fmt: skip
-_MODELS = {
-    "cascade": gettext_noop("cascade model"),
-    "threshold": gettext_noop("threshold model"),
-    "well_mixed": gettext_noop("well-mixed model"),
-}
 
 
 def write_notes(ranking: Ranking, table: Sequence[AnswerRow], reader: OutputMedium) -> tuple[str, ...]:
@@ -250,7 +246,7 @@ def write_footer(ranking: Ranking, reader: OutputMedium) -> tuple[str, ...]:
     today = card.run.scenario.baseline_option
     if today.market is None:
         return size, _("Word of mouth and retention need a market.")
-    model = _(_MODELS.get(today.market.word_of_mouth.model, gettext_noop("switched off")))
+    model = _(MODELS[today.market.word_of_mouth.model].label)
     own = caveats.get("own_links")
     if own is None and not caveats.keys() & {"assumed_churn", "assumed_churn_and_margin"}:
         own = Finding.of("own_links", links=("churn_level",))

@@ -3,86 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from functools import cache
 from typing import Any
 
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.wording.figures import format_need
-from journeysim.journey import split_path
+from journeysim.journey import Journey, split_path
 from journeysim.journey.schema.patches import ADD_DURATION
+from journeysim.journey.yaml.keys import get_facts, list_paths
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, get_language, gettext_noop
+from journeysim.scenario.file_format import OptionFile, ScenarioFile
 from journeysim.utils.units import format_duration
 
-_SUBJECTS: Mapping[str, str] = {
-    "hours": gettext_noop("opening hours"),
-    "hours.*": gettext_noop("opening hours {days}"),
-    "channels.*.hours": gettext_noop("opening hours of {name}"),
-    "arrivals": gettext_noop("arrivals"),
-    "arrivals.per_hour": gettext_noop("arrivals per hour"),
-    "arrivals.volume_factor": gettext_noop("factor on arrivals"),
-    "arrivals.visit_frequency": gettext_noop("factor on how often customers come"),
-    "arrivals.appointments": gettext_noop("appointments"),
-    "patience": gettext_noop("patience"),
-    "margin_per_year": gettext_noop("annual margin"),
-    "new_customers": gettext_noop("new customers"),
-    "processes": gettext_noop("custom processes"),
-    "segments.*": gettext_noop("segment {name}"),
-    "segments.*.share": gettext_noop("share of {name}"),
-    "segments.*.priority": gettext_noop("priority of {name}"),
-    "segments.*.patience": gettext_noop("patience of {name}"),
-    "segments.*.margin_per_year": gettext_noop("annual margin of {name}"),
-    "needs.*": gettext_noop("need {name}"),
-    "needs.*.share": gettext_noop("share of {name}"),
-    "needs.*.priority": gettext_noop("priority of {name}"),
-    "needs.*.start": gettext_noop("first step of {name}"),
-    "needs.*.promised_within": gettext_noop("promised time for {name}"),
-    "needs.*.deadline": gettext_noop("deadline for {name}"),
-    "needs.*.deadline.after": gettext_noop("deadline for {name}"),
-    "outcomes.*.value": gettext_noop("value of {name}"),
-    "outcomes.*.score": gettext_noop("score of {name}"),
-    "staff.*": gettext_noop("staff group {name}"),
-    "staff.*.count": gettext_noop("number of {name}"),
-    "staff.*.shifts": gettext_noop("shifts of {name}"),
-    "staff.*.absent": gettext_noop("absences of {name}"),
-    "staff.*.serves": gettext_noop("queues served by {name}"),
-    "staff.*.cost_per_hour": gettext_noop("hourly cost of {name}"),
-    "staff.*.time_factor": gettext_noop("factor on the service times of {name}"),
-    "staff.*.attentive_share": gettext_noop("attentive share of {name}"),
-    "queues.*": gettext_noop("queue {name}"),
-    "queues.*.capacity": gettext_noop("{name} capacity"),
-    "queues.*.patience": gettext_noop("patience at {name}"),
-    "queues.*.callback": gettext_noop("callbacks at {name}"),
-    "queues.*.waiting_conditions": gettext_noop("waiting conditions at {name}"),
-    "touchpoints.*": gettext_noop("step {name}"),
-    "touchpoints.*.service_time": gettext_noop("service time at {name}"),
-    "touchpoints.*.wrap_up": gettext_noop("wrap-up time at {name}"),
-    "touchpoints.*.patience": gettext_noop("patience at {name}"),
-    "touchpoints.*.failure_rate": gettext_noop("share that fails at {name}"),
-    "touchpoints.*.cost": gettext_noop("cost of {name}"),
-    "touchpoints.*.served_by": gettext_noop("staff at {name}"),
-    "touchpoints.*.queue": gettext_noop("queue for {name}"),
-    "touchpoints.*.next": gettext_noop("routes after {name}"),
-    "touchpoints.*.next.*": gettext_noop("route from {name} to {to}"),
-    "touchpoints.*.next.*.to": gettext_noop("routes after {name}"),
-    "touchpoints.*.next.*.probability": gettext_noop("share going from {name} to {to}"),
-    "touchpoints.*.next.*.after": gettext_noop("delay from {name} to {to}"),
-    "touchpoints.*.next.*.status_enquiries": gettext_noop("status enquiries after {name}"),
-    "market.programmes.*": gettext_noop("programme {name}"),
-    "market.events.*": gettext_noop("event {name}"),
-    "market.states.*": gettext_noop("state {name}"),
-    "market.states.*.churn_factor": gettext_noop("factor on churn in the state {name}"),
-    "market.states.*.margin_factor": gettext_noop("factor on the margin in the state {name}"),
-    "market.states.*.initial_share": gettext_noop("initial share of the state {name}"),
-    "market.word_of_mouth_factor": gettext_noop("stories about our bank"),
-    "market.word_of_mouth_factor.good": gettext_noop("factor on the good stories heard about us"),
-    "market.word_of_mouth_factor.bad": gettext_noop("factor on the bad stories heard about us"),
-    "market.review_factor": gettext_noop("reviews of our bank"),
-    "market.review_factor.good": gettext_noop("factor on reviews of our good visits"),
-    "market.review_factor.bad": gettext_noop("factor on reviews of our bad visits"),
-    "market.cost_per_complaint": gettext_noop("cost per complaint"),
-}
-"""The words for the paths that planners change most. ``*`` stands for a name from the map."""
 _RATES = {
     "hour": gettext_noop("{n} an hour"),
     "day": gettext_noop("{n} a day"),
@@ -116,11 +49,21 @@ def name_setting(path: str, to: str = "") -> str:
     return _find_subject(path, to)[0] or path
 
 
+@cache
+def _list_labels() -> dict[tuple[str, ...], str]:
+    """Return the words that the schemas declare for paths. ``*`` stands for a name from the map."""
+    labels: dict[tuple[str, ...], str] = {("processes",): gettext_noop("custom processes")}
+    for path, field in (list_paths(ScenarioFile) | list_paths(OptionFile) | list_paths(Journey)).items():
+        keys, facts = tuple(str(key or "*") for key in path), get_facts(field)
+        labels.setdefault(keys, facts.label)
+        labels |= {(*keys, key): label for key, label in facts.entry_labels.items()}
+    return {keys: label for keys, label in labels.items() if label}
+
+
 def _find_subject(path: str, to: str) -> tuple[str | None, list[str]]:
     """Return the words for a path, or None if there are none, and the keys of the path."""
     parts = split_path(path.removeprefix("journey."))
-    for pattern, subject in _SUBJECTS.items():
-        keys = pattern.split(".")
+    for keys, subject in _list_labels().items():
         if len(keys) == len(parts) and all(key in ("*", part) for key, part in zip(keys, parts, strict=True)):
             name, *others = [part for key, part in zip(keys, parts, strict=True) if key == "*"] or [""]
             route = to or "".join(others)
