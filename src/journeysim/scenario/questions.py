@@ -148,7 +148,7 @@ def _simplify(words: str) -> str:
 @cache
 def _index_figures() -> dict[str, Question]:
     """Return what each term means, without its spaces. A label of several figures means the first."""
-    terms = {}
+    terms: dict[str, Question] = {}
     for name in (each for each in reversed([*FIGURES]) if each not in _NOT_ASKED):
         texts = name, to_current_metric(name), *FIGURES[name].labels.values(), *FIGURES[name].phrases.values()
         terms |= {text.removeprefix("the "): Question((name,)) for text in texts}
@@ -221,7 +221,7 @@ def _parse_subject(words: str, scenario: Scenario) -> Question:
 
 def _index_names(scenario: Scenario, names: Sequence[str]) -> dict[str, str]:
     """Return some names by their simplified spelling, and by that of their labels in any language."""
-    index = {}
+    index: dict[str, str] = {}
     for language in LANGUAGES:
         with use_language(scenario.spoken(language)):
             index |= {_simplify(translate_name(name)): name for name in names}

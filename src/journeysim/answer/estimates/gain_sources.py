@@ -56,9 +56,10 @@ def split_customers(card: Scorecard, option: OptionResult) -> dict[str, Customer
 
 
 def _list_sources(card: Scorecard, option: OptionResult) -> dict[str, float]:
-    """Return the parts of an NPV besides its costs. Without outcome values, steps have only costs."""
-    parts = [each for each in NPV_PARTS if each != FROM_OUTCOMES or card.has_outcome_values]
-    return {each: _get_gain(card, option, each) for each in parts if card.uses_npv and each in option.metrics}
+    """Return the parts of an NPV besides its costs."""
+    return {
+        each: _get_gain(card, option, each) for each in NPV_PARTS if card.uses_npv and each in option.metrics
+    }
 
 
 def find_main_sources(card: Scorecard, option: OptionResult) -> dict[str, float]:

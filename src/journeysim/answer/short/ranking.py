@@ -214,20 +214,9 @@ class Ranking:
             return deciding[0]
         leading = (*deciding, *self.get_overall(CUSTOMERS), *self.judged)
         sign = next(filter(None, (row.judge(subject) for row in leading)), 0)
-        rows = [row for row in self.judged if row.judge(subject) == sign] or deciding
-        if self.options and self.accounts[subject].income > 0:  # money from outcomes comes from the journey
-            rows = [
-                row for row in self.judged if row.figure.link == "journey" and row.judge(subject) > 0
-            ] or rows
-        if any(row.figure.unit == "days" for row in rows):  # which is how customers notice a backlog
-            rows = [row for row in rows if row.key.metric != BACKLOG]
-        large = [row for row in rows if row.get_score(subject) >= _LARGE * rows[0].get_score(subject)]
-        satisfied, level = (
-            self.card.get_effect(self.result, each).gain
-            for each in (self.card.satisfaction_metric, SERVICE_LEVEL)
+        large = self._list_large_causes(
+            [row for row in self.judged if row.judge(subject) == sign] or deciding
         )
-        if self.months and abs(satisfied) > 2 * abs(level):  # more than the queues can explain
-            large = [row for row in large if row.figure.link == "journey"] or large
         slight = [
             row
             for row in self.get_overall(RETENTION, GOOD_STORIES, BAD_STORIES)
@@ -239,6 +228,23 @@ class Ranking:
             return row.figure.position, row.key.metric != MEAN_WAIT, not is_whole
 
         return min(large or self.judged[:1] or slight[:1], key=get_order, default=None)
+
+    def _list_large_causes(self, rows: list[Row]) -> list[Row]:
+        """Return those of some ranked changes that are large, and that can explain the result."""
+        card, subject = self.card, self.subject
+        if self.options and self.accounts[subject].income > 0:  # money from outcomes comes from the journey
+            rows = [
+                row for row in self.judged if row.figure.link == "journey" and row.judge(subject) > 0
+            ] or rows
+        if any(row.figure.unit == "days" for row in rows):  # which is how customers notice a backlog
+            rows = [row for row in rows if row.key.metric != BACKLOG]
+        large = [row for row in rows if row.get_score(subject) >= _LARGE * rows[0].get_score(subject)]
+        satisfied, level = (
+            card.get_effect(self.result, each).gain for each in (card.satisfaction_metric, SERVICE_LEVEL)
+        )
+        if self.months and abs(satisfied) > 2 * abs(level):  # more than the queues can explain
+            return [row for row in large if row.figure.link == "journey"] or large
+        return large
 
     @cached_property
     def worse_off(self) -> list[Row]:

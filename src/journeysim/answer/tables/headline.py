@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.effects import EffectSize
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.short.answer import build_short_answer, explain_marks
+from journeysim.answer.short.answer import build_short_answer, explain_marks, rank_rows
 from journeysim.answer.short.cells import AnswerRow
+from journeysim.answer.short.table import add_replaced_rows
 from journeysim.language import translate_name
 
 _SIZES = {"better": EffectSize.CLEAR, "worse": EffectSize.CLEAR, "uncertain": EffectSize.UNCERTAIN}
@@ -59,11 +60,12 @@ def build_headline_table(run: ComparedRun) -> HeadlineTable:
     """Return the table of the short answer, turned so that each option is a row."""
     answer = build_short_answer(run)
     options = tuple(option.name for option in run.options)
-    columns = tuple(_to_column(row, options) for row in answer.rows)
+    columns = tuple(_to_column(row, options) for row in add_replaced_rows(rank_rows(run), answer.rows))
     return HeadlineTable(options, columns, (answer.baseline, *answer.shown[:2]))
 
 
 def _to_column(row: AnswerRow, options: tuple[str, ...]) -> HeadlineColumn:
+    row = replace(row, key=row.key._replace(metric=row.figure or row.key.metric))
     cells = [row.cells[option] for option in options]
     return HeadlineColumn(
         row.label.strip(),

@@ -33,11 +33,12 @@ class CaseCashFlow:
     pending: FloatArray
 
     @classmethod
-    def from_totals(cls, months: Sequence[CaseTotals]) -> CaseCashFlow:
+    def from_totals(cls, months: Sequence[CaseTotals], *, with_costs: bool = True) -> CaseCashFlow:
         """Build the monthly cash flow from the totals of multi-visit cases, such as loan applications."""
         return cls(
-            np.array([month.value - month.step_cost for month in months]),
-            np.array([month.value_days - month.step_cost_days for month in months]) / _DAYS_PER_MONTH,
+            np.array([month.value - with_costs * month.step_cost for month in months]),
+            np.array([month.value_days - with_costs * month.step_cost_days for month in months])
+            / _DAYS_PER_MONTH,
         )
 
     def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
