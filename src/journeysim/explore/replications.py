@@ -42,7 +42,7 @@ class Measurement:
     metrics: dict[str, float]  # the overall metrics of `run`, and `STAFF_NPV`
     retained: FloatArray  # shape (months + 1,), the share of the initial customers who remain
     town: Town | None = None
-    rows: Sequence[Metric] = ()  # the metrics of `run` that are not by month
+    rows: Sequence[Metric] = ()  # the metrics of `run` that are not by month, and the customers retained
 
 
 @dataclass(frozen=True)
@@ -138,7 +138,8 @@ class _ReplicationSimulator:
         initial = max(float(state.initial_customers.sum()), 1.0)
         retained = np.array([initial, *(month["retained"] for month in projection.months)]) / initial
         town = None if neighbours is None else build_town(projection, self.replication, neighbours)
-        return Measurement(self.replication, metrics, retained, town, [row for row in rows if not row.month])
+        kept = [row for row in rows if not row.month or (row.scope, row.metric) == ("all", "retained")]
+        return Measurement(self.replication, metrics, retained, town, kept)
 
     def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
         """Simulate one what-if option month by month, starting from the cached baseline."""

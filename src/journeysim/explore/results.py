@@ -203,13 +203,18 @@ class Judgement:
     verdict : ``choose``, ``keep``, ``undecided``, ``trade_off``, ``too_few`` or ``no_choice``.
     effects : ``better``, ``worse``, ``uncertain`` or ``same`` for each of the main metrics, by name.
     words : the verdict in a few words, by language.
-    steps : like ``effects``, for the mean wait or the backlog at each touchpoint.
+    steps : like ``effects``, for the mean wait or the days of work at each touchpoint.
+    delays : the touchpoints before which the what-if changes a delay.
+    figures : the answer's texts for today and the what-if, by language and then by metric or, for the mean
+        wait at a touchpoint, by ``queue/NAME``.
     """
 
     verdict: str
     effects: dict[str, str]
     words: dict[str, str] = field(repr=False)
     steps: dict[str, str] = field(default_factory=dict, repr=False)
+    delays: tuple[str, ...] = field(default=(), repr=False)
+    figures: dict[str, dict[str, list[str]]] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True)

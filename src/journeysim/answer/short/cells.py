@@ -9,7 +9,7 @@ from typing import Any
 
 from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, SATISFIED_CASES
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.estimates.rows import Row
+from journeysim.answer.estimates.rows import Row, read_row
 from journeysim.answer.metric_columns import format_currency, format_part_name, format_scoped_name
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.short.accounts import round_amount
@@ -84,6 +84,11 @@ def format_row(ranking: Ranking, row: Row) -> AnswerRow:
         cells[ranking.card.baseline.name] = Cell()
     label = name_row(ranking, row)
     return AnswerRow(row.figure.link, row.key, label, cells, row.decimals, is_change, row.figure.name)
+
+
+def format_overall(ranking: Ranking, metric: str) -> AnswerRow:
+    """Return the row of a figure over all whom it concerns, even if the answer has no room for it."""
+    return format_row(ranking, read_row(ranking.card, MetricKey("all", "", metric)))
 
 
 def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:

@@ -7,7 +7,8 @@ const isOverloaded = (figures) => (figures?.overload_per_day ?? null) !== null;
 // Return the length of a step's bar, in the journey's main unit. An overloaded step has no stable duration.
 const getStepLength = (step) => (header.takes_days ? step.days : step.wait_mean_min) ?? 0;
 
-// Return a snapshot whose two rows list the same steps, although an option can add or remove some.
+// Return a snapshot whose two rows list the same steps, although an option can add or remove some. Each row
+// and step can `quote` its figures from the answer.
 function alignJourneys(snapshot) {
   const [today, whatIf] = [snapshot.today, snapshot.what_if].map(({ branch }) => branch);
   const blank = (figures) => figures && Object.fromEntries(Object.keys(figures).map((name) => [name, null]));
@@ -18,14 +19,41 @@ function alignJourneys(snapshot) {
     return at < 0 ? blankStep(step) : added.splice(at, 1)[0];
   });
   const cases = whatIf.cases ?? (today.cases && { ...blank(today.cases), days: 0 });
+  const complete = (branch, side, steps) => {
+    const quote = (name) => snapshot.judgement?.figures[state.language][name]?.[side];
+    return { ...branch, quote, steps: steps.map((step) => ({ ...step, quote })) };
+  };
   return {
     ...snapshot,
-    today: { ...snapshot.today, branch: { ...today, steps: [...today.steps, ...added.map(blankStep)] } },
-    what_if: { ...snapshot.what_if, branch: { ...whatIf, cases, steps: [...matched, ...added] } },
+    today: { ...snapshot.today, branch: complete(today, 0, [...today.steps, ...added.map(blankStep)]) },
+    what_if: { ...snapshot.what_if, branch: complete({ ...whatIf, cases }, 1, [...matched, ...added]) },
   };
 }
 
-// Return the positions of the steps to show, in the order of the journey. A small card has room for the longest waits.
+// Return a figure as the answer gives it or, until there is an answer, the estimate.
+function quoteFigure({ quote }, name, value, unit) {
+  if (value === null) return "–";
+  const text = /\d/.test(quote(name) ?? "") ? quote(name) : null;
+  if (!unit) return text ?? formatPercent(value);
+  return formatMessage(unit, { n: text ?? formatNumber(value, value < 30 ? 1 : 0) });
+}
+const quoteMinutes = (part, name, value) => quoteFigure(part, name, value, "{n} min");
+const quoteDays = (branch) => quoteFigure(branch, getDaysMetric(), branch.cases.days, "{n} days");
+const quoteSuccesses = (branch) => quoteFigure(branch, "success_fraction", branch.success_fraction);
+const quoteServiceLevel = (branch) => quoteFigure(branch, "wait_within_target_fraction", branch.service_level);
+
+// Return "better" or "worse" if the what-if clearly changes a step.
+function judgeStep([before, after]) {
+  const judgement = isSnapshotCurrent() && state.snapshot.judgement;
+  if (!judgement || describeStep(before)[0] === describeStep(after)[0]) return "";
+  if (isOverloaded(before) || isOverloaded(after)) return isOverloaded(after) ? "worse" : "better";
+  if (after.kind !== "delay") return TONES[judgement.steps[after.touchpoint]] ?? "";
+  if (!judgement.delays.includes(after.touchpoint)) return "";
+  return after.days < before.days ? "better" : "worse";
+}
+
+// Return the positions of the steps to show, in the order of the journey. A small card has room for those that
+// change, and then for the longest waits.
 function chooseSteps(rows, limit) {
   const getRank = (step) => (isOverloaded(step) ? 1e9 : 1e3 * getStepLength(step) + (step.wait_mean_min ?? 0) / 1e3);
   const hasWait = (step) => isOverloaded(step) || (step.days ?? step.wait_mean_min) !== null;
@@ -33,6 +61,7 @@ function chooseSteps(rows, limit) {
     .map((_, position) => ({ position, pair: rows.map(({ steps }) => steps[position]) }))
     .filter(({ pair }) => pair.some(hasWait))
     .sort((a, b) => Math.max(...b.pair.map(getRank)) - Math.max(...a.pair.map(getRank)))
+    .sort((a, b) => Boolean(judgeStep(b.pair)) - Boolean(judgeStep(a.pair)))
     .slice(0, limit)
     .map(({ position }) => position)
     .sort((a, b) => a - b);
@@ -46,10 +75,13 @@ function describeStep(step) {
   if (step.kind === "queue")
     return mean === null
       ? ["–", ""]
-      : [formatMinutes(mean), formatMessage("1 in 10: {wait}", { wait: formatMinutes(long) })];
+      : [
+          quoteMinutes(step, `queue/${step.touchpoint}`, mean),
+          formatMessage("1 in 10: {wait}", { wait: quoteMinutes(step, "", long) }),
+        ];
   const share = step.withdrawn_fraction;
   return [
-    formatDays(days),
+    quoteFigure(step, "", days, "{n} days"),
     share === null ? files : formatMessage("{share} withdraw", { share: formatPercent(share) }),
   ];
 }
@@ -60,17 +92,12 @@ function renderSteps(card, branch, rows) {
   const positions = chooseSteps(rows, isEnlarged ? Infinity : MAX_STEP_ROWS);
   const longest = Math.max(1, ...rows.flatMap(({ steps }) => steps.map(getStepLength)));
   const scale = rows.some(({ cases }) => isOverloaded(cases)) ? 2 * longest : longest; // an overload fills the row
-  const judgement = !card.isToday && isSnapshotCurrent() ? state.snapshot.judgement : null;
   card.steps.classList.toggle("days", Boolean(branch.cases));
   card.steps.replaceChildren(
     ...positions.map((position) => {
       const step = branch.steps[position];
       const [wait, note] = describeStep(step);
-      const isChanged = wait !== describeStep(rows[0].steps[position])[0];
-      const row = createElement(
-        "li",
-        (isChanged && step.kind !== "delay" && TONES[judgement?.steps[step.touchpoint]]) || "",
-      );
+      const row = createElement("li", card.isToday ? "" : judgeStep([rows[0].steps[position], step]));
       const name = createElement("span", isOverloaded(step) ? "endless" : "");
       name.style.setProperty("--bar", formatPercent(getStepLength(step) / scale));
       name.textContent = getStepName(step.touchpoint, step.kind === "delay");
@@ -83,19 +110,20 @@ function renderSteps(card, branch, rows) {
 }
 
 // Return the large figure of the first stage: the minutes of a visit, or the days of a case.
-function measureWait({ wait_mean_min: mean, wait_p90_min: long, cases }) {
+function measureWait(branch) {
+  const { wait_mean_min: mean, wait_p90_min: long, cases } = branch;
   if (!header.takes_days)
     return {
       metric: "wait_mean_min",
       value: mean,
-      text: formatMinutes(mean ?? 0),
-      label: `${translate("wait on average")}\n${formatMessage("1 in 10 waits over {wait}", { wait: formatMinutes(long ?? 0) })}`,
+      text: quoteMinutes(branch, "wait_mean_min", mean ?? 0),
+      label: `${translate("wait on average")}\n${formatMessage("1 in 10 waits over {wait}", { wait: quoteMinutes(branch, "", long ?? 0) })}`,
     };
   if (!isOverloaded(cases))
     return {
       metric: getDaysMetric(),
       value: cases.days,
-      text: formatDays(cases.days),
+      text: quoteDays(branch),
       label: translate(header.has_outcomes ? "to a success, on average" : "to the end of a case, on average"),
     };
   const growth = cases.overload_per_day;
@@ -109,18 +137,19 @@ function measureWait({ wait_mean_min: mean, wait_p90_min: long, cases }) {
   };
 }
 
-function writeWaitCaption({ service_level, unserved_per_day: unserved, success_fraction, cases }, today) {
+function writeWaitCaption(branch, today) {
+  const { unserved_per_day: unserved, success_fraction, cases } = branch;
   const write = (text, value, format) => value !== null && formatMessage(text, { n: format(value) });
   const parts = header.takes_days
     ? [
-        write("*{n}* succeed", success_fraction, formatPercent),
+        write("*{n}* succeed", success_fraction, () => quoteSuccesses(branch)),
         (cases.withdrawn_fraction || today.cases.withdrawn_fraction) &&
           write("*{n}* withdraw", cases.withdrawn_fraction, formatPercent),
         write("backlog of *{n}*", cases.backlog, formatNumber),
       ]
     : [
         formatMessage("*{share}* served within {target}", {
-          share: formatPercent(service_level),
+          share: quoteServiceLevel(branch),
           target: formatMinutes(header.target_wait_min),
         }),
         Math.max(unserved, today.unserved_per_day) >= 0.05 && write("*{n}* give up a day", unserved, formatAverage),

@@ -2,50 +2,86 @@
 
 from __future__ import annotations
 
+import math
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-import numpy as np
-import polars as pl
-
-from journeysim.answer import CUSTOMERS, NPV, GainDistribution, Run
+from journeysim.answer import CUSTOMERS, NPV, Run
 from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
-    BY_WORD_OF_MOUTH,
+    GOOD_STORIES,
     RETENTION,
+    SUCCESS_RATE,
+    SUCCESSES,
     UNSERVED,
 )
+from journeysim.answer.estimates.effects import MEAN_WAIT
+from journeysim.answer.estimates.gain_sources import (
+    FROM_COSTS,
+    FROM_KEPT,
+    FROM_OUTCOMES,
+    FROM_SERVED,
+    FROM_WON,
+    KEPT,
+    WON,
+    CustomerGain,
+    split_customers,
+    split_npv,
+)
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.short.answer import build_short_answer, rank_rows
-from journeysim.answer.short.cells import AnswerRow, format_row
+from journeysim.answer.short.cells import AnswerRow, Cell, format_amount, format_overall
+from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
 from journeysim.answer.short.ranking import Ranking
-from journeysim.language import _, get_language, gettext_noop, join_sentences, use_language
+from journeysim.language import LocalisedText, _, get_language, gettext_noop, join_sentences, use_language
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
+from journeysim.report.figures.board import NO_TONE
 from journeysim.scenario import find_option_effect
-from journeysim.utils.units import FloatArray
+from journeysim.utils.tones import TONES, Tone
 
 _HEADINGS = {
     "waiting": (gettext_noop("They wait less"), gettext_noop("They wait longer")),
-    UNSERVED: (gettext_noop("More are served"), gettext_noop("Fewer are served")),
+    UNSERVED: (gettext_noop("Fewer walk out"), gettext_noop("More walk out")),
+    SUCCESSES: (gettext_noop("More succeed"), gettext_noop("Fewer succeed")),
+    GOOD_STORIES: (gettext_noop("More good talk"), gettext_noop("Less good talk")),
     "journey": (gettext_noop("A smoother journey"), gettext_noop("A rougher journey")),
     "satisfaction": (gettext_noop("They feel better"), gettext_noop("They feel worse")),
     "word_of_mouth": (gettext_noop("Less bad talk"), gettext_noop("More bad talk")),
-    "retention": (gettext_noop("More customers"), gettext_noop("Fewer customers")),
+    FROM_KEPT: (gettext_noop("More customers stay"), gettext_noop("Fewer customers stay")),
+    FROM_WON: (gettext_noop("More people join"), gettext_noop("Fewer people join")),
+    FROM_SERVED: (gettext_noop("More business"), gettext_noop("Less business")),
+    FROM_OUTCOMES: (gettext_noop("Cases earn more"), gettext_noop("Cases earn less")),
     "money": (gettext_noop("More profit"), gettext_noop("Less profit")),
 }
 """The banner of each link if the option is clearly better, and if it is clearly worse."""
+_PLAIN_HEADINGS = LINKS | {
+    UNSERVED: gettext_noop("Walking out"),
+    FROM_KEPT: gettext_noop("Customers kept"),
+    FROM_WON: gettext_noop("Customers won"),
+    FROM_SERVED: gettext_noop("Business served"),
+    FROM_OUTCOMES: gettext_noop("Value of outcomes"),
+    "money": gettext_noop("Profit uncertain"),
+}
+_TURNS = {PAYBACK_YEAR: gettext_noop("Pays back late"), BEHIND_YEAR: gettext_noop("Falls behind later")}
+_MAX_ASKED = 4
 _NOT_SERVICE = frozenset({"market", "behaviour", "margin_per_year", "sales_factor"})
 
 
 @dataclass(frozen=True)
-class Lead:
-    """An option's lead in customers over the baseline, by month from 0."""
+class Path:
+    """One way in which service turns into money."""
 
-    mean: list[float]
-    low: list[float]
-    high: list[float]
-    without_stories: list[float]  # the mean without the part due to word of mouth
-    kept: int  # the lead at the end among the initial customers
+    driver: AnswerRow
+    part: str  # of the NPV
+    judgement: str  # of the customers or, without them, of the part
+    customers: CustomerGain | None = None
+
+    def name_effect(self) -> tuple[str, Tone]:
+        """Return the banner of what the driver leads to."""
+        return _choose_banner(self.part, self.judgement, self.part)
 
 
 @dataclass(frozen=True)
@@ -59,28 +95,84 @@ class ChainContent:
     footer: str
     baseline: str
     option: str
-    bars: tuple[AnswerRow, ...]  # the links before retention
+    cause: AnswerRow
+    paths: tuple[Path, ...]
+    parts: dict[str, Cell]  # of the NPV; empty for a run of an earlier version
     overall: dict[str, AnswerRow]  # the rows over all customers, by metric
-    lead: Lead
+    asked: tuple[AnswerRow, ...]
     npv: Spread | None
-    replications: int
+    rivals: tuple[str, ...]  # the next best option, if any
 
-    def name_link(self, row: AnswerRow) -> str:
-        """Return a link's banner, which claims a direction only where the table does."""
-        is_duration = row.key.metric in FIGURES and FIGURES[row.key.metric].unit == "days"
-        better, worse = _HEADINGS.get(row.key.metric) or _HEADINGS["waiting" if is_duration else row.link]
-        return _({"better": better, "worse": worse}.get(row.cells[self.option].judgement, LINKS[row.link]))
+    def name_row(self, row: AnswerRow) -> tuple[str, Tone]:
+        """Return a row's banner, which claims a direction only where the table does."""
+        metric = row.key.metric
+        link = "waiting" if FIGURES[metric].unit == "days" else row.link
+        return _choose_banner(metric, row.cells[self.option].judgement, link)
+
+    def name_total(self) -> tuple[str, Tone]:
+        """Return the NPV's banner, which shares any doubt of the verdict."""
+        for metric in filter(self.describe_row, _TURNS):
+            return _(_TURNS[metric]), NO_TONE
+        is_sure = self.npv is not None and self.npv.low * self.npv.high > 0
+        return _choose_banner(NPV, self.overall[NPV].cells[self.option].judgement * is_sure, "money")
+
+    def quote(self, row: AnswerRow) -> str:
+        """Return a row's figures, such as "2.4 → 1.0"."""
+        return " → ".join(filter(None, (row.cells[name].text for name in (self.baseline, self.option))))
+
+    def describe_row(self, row: AnswerRow | str) -> str:
+        """Return the label and the figures of a row or an overall metric, or nothing if it has none."""
+        found = self.overall.get(row) if isinstance(row, str) else row
+        if not (found and self.quote(found)):
+            return ""
+        return _("{subject}: {text}").format(subject=found.label.strip(), text=self.quote(found))
 
     def describe(self) -> str:
         """Return the picture's figures as its alternative text."""
-        names = (self.baseline, self.option)
-        ends = [self.overall[metric] for metric in (RETENTION, CUSTOMERS, NPV) if metric in self.overall]
-        texts = {_("From waits to retention"): [*map(format_option_name, names)]}
-        texts |= {row.label: [row.cells[name].text for name in names] for row in (*self.bars, *ends)}
-        return _("; ").join(
-            _("{subject}: {text}").format(subject=label, text=" → ".join(filter(None, pair)))
-            for label, pair in texts.items()
+        names = " → ".join(map(format_option_name, (self.baseline, self.option)))
+        rows = (self.cause, *(path.driver for path in self.paths), RETENTION, KEPT, WON, NPV, *self.parts)
+        title = _("{subject}: {text}").format(subject=_("From waits to retention"), text=names)
+        return _("; ").join(filter(None, (title, *map(self.describe_row, rows))))
+
+
+def _choose_banner(metric: str, judgement: str, link: str) -> tuple[str, Tone]:
+    if judgement not in TONES:
+        return _(_PLAIN_HEADINGS.get(metric) or _PLAIN_HEADINGS[link]), NO_TONE
+    return _((_HEADINGS.get(metric) or _HEADINGS[link])[judgement == "worse"]), TONES[judgement]
+
+
+def get_drawn_value(cell: Cell) -> float:
+    """Return a cell's value, or NaN if the table withholds it because only the mix of cases has changed."""
+    return math.nan if cell.text == _("other mix") else cell.value
+
+
+def get_least_scale(row: AnswerRow) -> float:
+    """Return the shortest axis for a row's levels, on which a trifle looks small."""
+    figure = FIGURES[row.key.metric]
+    if figure.is_share:
+        return 100 if figure.better == "more" else 15
+    return {"minutes": 2, "count": 10}.get(figure.unit, 1)
+
+
+def name_part(part: str) -> str:
+    """Return the label of a part of the NPV."""
+    return LocalisedText(FIGURES[part].row or {})[get_language()]
+
+
+def judge_parts(card: Scorecard, option: OptionResult) -> dict[str, Cell]:
+    """Return the parts of an option's NPV as the answer gives them. Only a clear one is better or worse."""
+    return {
+        part: Cell(
+            format_amount(amount, is_signed=True),
+            amount,
+            _judge(amount * (part == FROM_COSTS or card.get_comparison(option, part).real)),
         )
+        for part, amount in split_npv(card, option).items()
+    }
+
+
+def _judge(gain: float) -> str:
+    return "better" if gain > 0 else "worse" if gain else ""
 
 
 def has_chain(run: Run) -> bool:
@@ -103,41 +195,47 @@ def build_chain_content(run: Run) -> ChainContent:
     """Return the content of the chain for a run that `has_chain`."""
     with use_language(run.scenario.spoken(get_language())), use_language(label_baseline()):
         ranking, answer = rank_rows(run), build_short_answer(run, "page")
-        heard = [format_row(ranking, row) for row in ranking.get_overall(BY_WORD_OF_MOUTH)]
-    overall = {row.key.metric: row for row in (*answer.rows, *heard) if row.key.of_all}
-    service = [row for row in answer.rows if row.link in ("waiting", "journey")]
-    quoted = [row for each in ranking.quoted for row in service if row.key == each.key]
-    later = [
-        overall[metric] for metric in (ranking.card.satisfaction_metric, BAD_STORIES) if metric in overall
-    ]
+        parts = judge_parts(ranking.card, ranking.result)
+        paths, wait = (*_trace_paths(ranking, parts),), format_overall(ranking, MEAN_WAIT)
+    drivers, subject = {path.driver.key for path in paths}, ranking.subject
+    service = [row for row in answer.rows if row.link in ("waiting", "journey") and row.key not in drivers]
+    times = [each for each in ranking.judged if each.figure.unit in ("minutes", "days")]
+    # The share of successes is an effect of the time that cases take, and has a path of its own.
+    causes = sorted((*ranking.quoted, *times), key=lambda each: each.key.metric == SUCCESS_RATE)
+    cause = next((row for each in causes for row in service if row.key == each.key), wait)
+    asked = [row for row in answer.rows if row.is_asked and row.key not in {cause.key, *drivers}]
+    asked.sort(key=lambda row: row.cells[subject].text not in answer.verdict[0])
+    proposals = {each.name for each in ranking.card.proposals}
     return ChainContent(
         title=answer.verdict[0],
         footer=join_sentences(answer.footer),
         baseline=answer.baseline,
-        option=ranking.subject,
-        bars=(*(quoted or service)[:1], *later),
-        overall=overall,
-        lead=_measure_lead(ranking),
-        npv=ranking.accounts[ranking.subject].npv,
-        replications=run.scenario.replications,
+        option=subject,
+        cause=cause,
+        paths=paths,
+        parts=parts,
+        overall={row.key.metric: row for row in answer.rows if row.key.of_all},
+        asked=(*asked[:_MAX_ASKED],),
+        npv=ranking.accounts[subject].npv,
+        rivals=tuple(name for name in answer.shown[1:2] if name in proposals),
     )
 
 
-def _measure_lead(ranking: Ranking) -> Lead:
-    run = ranking.card.run
-    monthly = run.metrics.filter(pl.col("month").is_between(1, ranking.months), scope="all")
-
-    def read(option: str, metric: str) -> FloatArray:
-        rows = monthly.filter(option=option, metric=metric).sort("replication", "month")
-        values = rows["value"].fill_null(0.0).to_numpy() if rows.height else np.zeros(ranking.months)
-        return np.pad(values.reshape(-1, ranking.months), ((0, 0), (1, 0)))
-
-    # Not `lost`: an option that wins fewer newcomers also loses fewer, without keeping anybody.
-    whole, heard, kept = (
-        read(ranking.subject, metric) - read(run.scenario.baseline, metric)
-        for metric in ("customers", BY_WORD_OF_MOUTH, "retained")
+def _trace_paths(ranking: Ranking, parts: Mapping[str, Cell]) -> Iterator[Path]:
+    """Yield the paths to the customers kept and won, and to the business served or else to the outcomes."""
+    card, gains = ranking.card, split_customers(ranking.card, ranking.result)
+    talk = (
+        row.key.metric for row in ranking.get_overall(BAD_STORIES, GOOD_STORIES) if row.judge(ranking.subject)
     )
-    ranges = [GainDistribution(month, sampling=run.scenario.parameter_sampling).range for month in whole.T]
-    low, high = np.array(ranges).T.tolist()
-    mean, without_stories = whole.mean(0).tolist(), (whole - heard).mean(0).tolist()
-    return Lead(mean, low, high, without_stories, round(float(kept[:, -1].mean())))
+    for metric, part, gain in (
+        (card.satisfaction_metric, FROM_KEPT, gains.get(KEPT)),
+        (next(talk, BAD_STORIES), FROM_WON, gains.get(WON)),
+    ):
+        yield Path(
+            format_overall(ranking, metric), part, _judge(gain.number * gain.is_clear if gain else 0), gain
+        )
+    served, outcomes = (parts.get(each, Cell(value=0.0)) for each in (FROM_SERVED, FROM_OUTCOMES))
+    if abs(outcomes.value) > abs(served.value) or (card.has_outcome_values and not parts):
+        yield Path(format_overall(ranking, SUCCESSES), FROM_OUTCOMES, outcomes.judgement)
+    else:
+        yield Path(format_overall(ranking, UNSERVED), FROM_SERVED, served.judgement)

@@ -6,14 +6,16 @@ from collections.abc import Callable, Mapping
 from inspect import signature
 from math import ceil
 
+import numpy as np
 import polars as pl
 from matplotlib.figure import Figure
 
 from journeysim.answer import Run, choose_satisfaction_metric
+from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.chain import draw_chain
-from journeysim.report.figures.chain_content import build_chain_content, has_chain
+from journeysim.report.figures.chain_content import build_chain_content, get_drawn_value, has_chain
 from journeysim.report.figures.curves import reputation_by_month, retention_curve
 from journeysim.report.figures.days import queue_lengths_by_time, utilisation_by_hour, wait_by_time
 from journeysim.report.figures.markets import churn_by_reason, customers_by_rung, told_by_month
@@ -28,7 +30,8 @@ from journeysim.report.sheet import (
     open_figure,
     wrap_label,
 )
-from journeysim.utils.tones import OPTION_COLOUR
+from journeysim.scenario.questions import read_questions
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")
@@ -55,6 +58,8 @@ def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | Non
         raise ValueError("run: nobody joined a queue, so there are no waits to plot; see run.summary")
     title = gettext_noop("From waits to retention") if has_market else gettext_noop("Waits")
     with use_language(language := choose_language(run, language)):
+        if read_questions(run.scenario) and any(row.is_asked for row in build_short_answer(run).rows):
+            return _plot_asked(build_short_answer(run, "page"), ax)
         if has_market and len(run) > 1:
             title = _("From waits to retention: difference from the baseline")
             return option_differences(run, metrics, ax=ax, title=title, language=language)
@@ -69,6 +74,21 @@ def plot_chain(run: Run, ax: AxesLike | None = None, language: Language | None =
         return (
             draw_chain(build_chain_content(run), ax) if has_chain(run) else plot_overview(run, ax, language)
         )
+
+
+def _plot_asked(answer: ShortAnswer, ax: AxesLike | None) -> Figure:
+    """Plot the rows that the user asked for under the answer's first sentence, with one panel per row."""
+    rows, names = [row for row in answer.rows if row.is_asked], answer.list_columns(answer.shown)
+    colours = [BASELINE_COLOUR, *[OPTION_COLOUR] * len(answer.shown)]
+    is_one_figure = len({row.key.metric for row in rows}) == 1
+    with open_figure(answer.verdict[0], ceil(len(rows) / 3) * (0.8 + 0.35 * len(names)) + 0.6, ax) as figure:
+        for row, axes in zip(rows, create_panels(figure, len(rows), 3, share_x=is_one_figure), strict=True):
+            cells = [row.cells[name] for name in names]
+            bars = axes.barh(range(len(names)), np.nan_to_num([*map(get_drawn_value, cells)]), color=colours)
+            axes.bar_label(bars, [cell.text for cell in cells], padding=3)
+            axes.set(title=wrap_label(row.label, 26, 3), xticks=[], xmargin=0.3)
+            label_rows(axes, [wrap_label(name, 26) for name in names])
+    return figure
 
 
 def _plot_levels(

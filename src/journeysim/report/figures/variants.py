@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
-from math import ceil
+from math import ceil, nan
 
 import numpy as np
 from matplotlib.figure import Figure
 
-from journeysim.answer import CUSTOMERS, Scorecard, VariantComparison
+from journeysim.answer import (
+    CUSTOMERS,
+    DAYS_TO_RESOLUTION,
+    MetricKey,
+    Scorecard,
+    VariantComparison,
+    choose_satisfaction_metric,
+)
 from journeysim.language import Language, _, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.options import build_metric_label
-from journeysim.report.figures.sweep import choose_main_metrics, get_difference, get_level, plot_sweep
+from journeysim.report.figures.sweep import plot_sweep
 from journeysim.report.sheet import (
     TEXT_COLOUR,
     add_option_legend,
@@ -22,6 +29,7 @@ from journeysim.report.sheet import (
     open_figure,
     wrap_label,
 )
+from journeysim.statistics import to_interval_tuple
 
 
 def plot_comparison(
@@ -42,10 +50,10 @@ def _plot_overview(comparison: VariantComparison, ax: AxesLike | None) -> Figure
     """Plot each option's differences from its variant's baseline, or the levels of a single option."""
     cards = [Scorecard(run) for run in comparison.runs.values()]
     others = [option.name for option in cards[0].others]
-    options, metrics = others or [cards[0].baseline.name], choose_main_metrics(cards[0])
+    options, metrics = others or [cards[0].baseline.name], _choose_main_metrics(cards[0])
     if cards[0].has_market:
         metrics += ["told_bad", *(["customers_by_word_of_mouth"] if others else []), CUSTOMERS]
-    get_values = get_difference if others else get_level
+    get_values = _get_difference if others else _get_level
     title = _("Difference from the baseline") if others else comparison.name
     styles, offsets = make_dot_styles(len(cards)), compute_dodge_offsets(len(cards), 0.7)
     panel_height_in = 0.8 + len(options) * (0.2 + 0.12 * len(cards))
@@ -66,3 +74,40 @@ def _plot_overview(comparison: VariantComparison, ax: AxesLike | None) -> Figure
             label_rows(axes, [wrap_label(name, 26) for name in options])
         add_option_legend(figure, [*comparison], styles)
     return figure
+
+
+def _choose_main_metrics(card: Scorecard) -> list[str]:
+    """Return those metrics of waits, satisfaction and retention for which some option has a value."""
+    chain = [
+        "wait_mean_min",
+        DAYS_TO_RESOLUTION,
+        choose_satisfaction_metric(card.options),
+        "retained_fraction",
+    ]
+    minimum = {DAYS_TO_RESOLUTION: 1}  # a single visit has no wait of days
+    return [
+        metric
+        for metric in chain
+        if any(_get_level(card, each.name, metric)[0] >= minimum.get(metric, 0) for each in card.options)
+    ]
+
+
+def _get_level(card: Scorecard, name: str, metric: str) -> tuple[float, ...]:
+    """Return an option's mean and confidence bounds in the plotted unit; NaN if unknown or still rising."""
+    option = next(each for each in card.options if each.name == name)
+    estimate = option.metrics.get(metric)
+    if estimate is None or card.is_rising(option, MetricKey("all", "", metric)):
+        return nan, nan, nan
+    label = build_metric_label(metric)
+    values = np.array([estimate.mean, estimate.low, estimate.high]) * label.factor
+    return tuple(values.clip(0, 100 if label.unit == "%" else None))
+
+
+def _get_difference(card: Scorecard, name: str, metric: str) -> tuple[float, ...]:
+    """Return an option's difference from the baseline with its confidence bounds, in the plotted unit."""
+    option = next(each for each in card.options if each.name == name)
+    is_rising = any(card.is_rising(each, MetricKey("all", "", metric)) for each in (option, card.baseline))
+    if is_rising or metric not in option.versus_baseline:
+        return nan, nan, nan
+    factor = build_metric_label(metric).factor
+    return tuple(factor * value for value in to_interval_tuple(option.versus_baseline[metric].difference))

@@ -16,15 +16,14 @@ from journeysim.answer import (
     format_entered_money,
     format_money,
     format_npv,
-    format_option_npv,
     format_period,
     format_signed,
 )
-from journeysim.answer.decision.word_of_mouth import split_gain
-from journeysim.answer.wording.figures import format_npv_parts
-from journeysim.answer.wording.sentences import format_range
-from journeysim.language import _, join_sentences, translate_name
-from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
+from journeysim.answer.estimates.gain_sources import find_turning_year
+from journeysim.answer.short.answer import rank_rows
+from journeysim.answer.short.clauses import format_sum
+from journeysim.language import _, translate_name
+from journeysim.report.figures.chain_content import judge_parts, name_part
 from journeysim.report.html.chain_parts import (
     ChainContext,
     ChainPart,
@@ -85,51 +84,18 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
     sentence = _describe_payback(card, selection.named)
-    note = join_sentences([*_describe_terminal_value(card, selection.named), *filter(None, [selection.note])])
-    return ChainPart(
-        "money", _("The money"), sentence, (chart,), series, _plot_parts(card, selection.named), note
-    )
+    parts = _plot_parts(card, selection.named)
+    return ChainPart("money", _("The money"), sentence, (chart,), series, parts, selection.note)
 
 
 def _plot_parts(card: Scorecard, option: OptionResult) -> BarChart | None:
-    """Return a bar chart of an option's NPV and its two parts, if word of mouth contributes to it."""
-    parts = split_gain(card, option, NPV)
-    if parts is None or not any(parts.heard):
-        return None
-    own, heard = format_npv_parts(
-        *parts, card.get_gain_distribution(option).spread, card.largest_npv, card.currency
-    )
-    rows = [
-        (_("Own visits and programmes, after costs"), parts.own.mean, own),
-        (_("Word of mouth (assumed)"), parts.heard.mean, heard),
-    ]
+    """Return a bar chart of the parts of an option's NPV, which a run of an earlier version lacks."""
     bars = tuple(
-        Bar(
-            name,
-            (("good" if amount > 0 else "bad", amount),),
-            text.mean + format_range(text, option.replications),
-        )
-        for name, amount, text in rows
+        Bar(name_part(part), (("good" if cell.value > 0 else "bad", cell.value),), cell.text)
+        for part, cell in judge_parts(card, option).items()
     )
-    return BarChart(
-        add_unit(_("Where the NPV of “{option}” comes from").format(option=option.name), own.unit), bars
-    )
-
-
-def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]:
-    """Return a sentence with an option's NPV including the terminal value, if that differs visibly."""
-    if NPV_WITH_TERMINAL_VALUE not in option.metrics:
-        return []
-    factor, decimals, _unit = choose_npv_scale(card)
-    means = (card.get_gain_distribution(option, metric).mean for metric in (NPV_WITH_TERMINAL_VALUE, None))
-    if len({round(mean * factor, decimals) for mean in means}) == 1:
-        return []
-    npv = format_option_npv(card, option, NPV_WITH_TERMINAL_VALUE)
-    sentence = _(
-        "With the lifetime value of the customers gained or lost by month 36, “{option}” has an NPV "
-        "of {amount}."
-    )
-    return [sentence.format(option=option.name, amount=f"{npv.mean} {npv.unit}".rstrip())]
+    title = _("Where the NPV of “{option}” comes from").format(option=option.name)
+    return BarChart(add_unit(title, format_currency(card.currency)), bars) if bars else None
 
 
 def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
@@ -138,8 +104,8 @@ def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
 
 def _describe_payback(card: Scorecard, option: OptionResult) -> str:
     """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
-    npv, summary = format_option_npv(card, option), card.get_gain_distribution(option)
-    if npv.mean == "0":
+    summary = card.get_gain_distribution(option)
+    if not (npv := summary.spread.round_to_precision().mean):
         return compose_sentence(describe_no_difference(option))
     month = option.break_even_month or 1
     if summary.mean < 0:
@@ -153,7 +119,14 @@ def _describe_payback(card: Scorecard, option: OptionResult) -> str:
         if summary.mean < 0
         else (_("it ends behind in {n} of {all} simulations"), summary.loss_count)
     )
-    amount = f"{npv.mean[1:]} {npv.unit}".rstrip()
+    amount = format_sum(rank_rows(card.run), npv)
+    if year := find_turning_year(card, option):
+        later = (
+            _("pays back only in year {n} (extrapolated)")
+            if npv < 0
+            else _("falls behind in year {n} (extrapolated)")
+        )
+        finding = _("{first}, and {second}").format(first=finding, second=later.format(n=year))
     return compose_sentence(
         finding.format(option=option.name, amount=amount, baseline=card.baseline.name, month=month),
         exception.format(n=count, all=summary.sample_count) if count else "",

@@ -23,6 +23,7 @@ from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.workloads import STAFF_MINUTES
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.language import _, join_sentences, translate_name
+from journeysim.report.figures.chain_content import get_drawn_value
 from journeysim.report.figures.options import DOT_NOTE, compute_dot_diameter, compute_swarm_offsets
 from journeysim.report.html.page_charts import Tone, make_scale
 
@@ -81,15 +82,15 @@ class ResultPicture:
 def build_result_picture(
     card: Scorecard, rows: Sequence[AnswerRow], options: Sequence[OptionResult], metric: str
 ) -> ResultPicture | None:
-    """Draw the deciding ``metric``, and other rows of the table that change, for some options.
+    """Draw any asked rows, the deciding ``metric`` and other rows that change, for some options.
 
     The result is None if there is nothing to compare.
     """
     deciding = [row for row in rows if row.key.metric == _DECIDING_ROWS.get(metric, metric)][:1]
     changed = [row for row in rows if any(row.cells[each.name].judgement in _TONES for each in options)]
     by_link: dict[str, AnswerRow] = {}
-    for row in (*deciding, *changed) or rows[:1]:
-        by_link.setdefault(row.link, row)
+    for row in (*(each for each in rows if each.is_asked), *deciding, *changed) or rows[:1]:
+        by_link.setdefault(row.label if row.is_asked else row.link, row)
     # The dots of a market need the room of two panels.
     drawn = [*by_link.values()][: _MAX_PANELS - card.has_market]
     if len(options) < 2 or not drawn:
@@ -127,7 +128,7 @@ def _plot_bars(row: AnswerRow, options: Sequence[OptionResult], *, with_interval
     bars: list[tuple[str, Tone, float, tuple[float, ...]]] = []
     for option in options:
         cell, ends = row.cells[option.name], _find_interval(row, option) if with_intervals else ()
-        bars.append((cell.text, _TONES.get(cell.judgement, "neutral"), cell.value, ends))
+        bars.append((cell.text, _TONES.get(cell.judgement, "neutral"), get_drawn_value(cell), ends))
     numbers = [0.0, *(each for _text, _tone, value, ends in bars for each in (value, *ends))]
     x = make_scale(float(np.nanmin(numbers)), float(np.nanmax(numbers)))
     marks = tuple(
@@ -165,7 +166,10 @@ def _plot_gains(card: Scorecard, row: AnswerRow, options: Sequence[OptionResult]
             )
         )
         wins = _("better in {n} of {all}").format(n=summary.win_count, all=summary.sample_count)
-        verdict = _("; ").join(filter(None, (describe_payoff(card.run, option.name), wins)))
+        is_doubted = summary.pays_off and summary.range[0] < 0  # as in the verdict
+        verdict = _("; ").join(
+            filter(None, (describe_payoff(card.run, option.name) * (not is_doubted), wins))
+        )
         low, high = map(x, summary.range)
         marks.append(Mark(row.cells[option.name].text, span=(low, high), dots=dots, verdict=verdict))
     return Panel(row.label, tuple(marks), x(0.0))
