@@ -20,7 +20,7 @@ from journeysim.report.figures.sweep_content import Point, SweepContent, build_s
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS, TONES
 
-_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.0, 5.4, 0.6, 1.15
+_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.0, 5.25, 0.6, 1.15
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
 _RANGE: Mapping[str, Any] = {"color": NO_TONE.colour_on_dark, "marker": "s"}
 _Styles = Mapping[str, Mapping[str, Any]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 import numpy as np
 
@@ -34,7 +34,7 @@ from journeysim.answer.wording.settings import describe_setting, name_setting
 from journeysim.errors import format_inline_value
 from journeysim.journey import split_path
 from journeysim.journey.yaml.scalars import is_duration, parse_duration
-from journeysim.language import _, join_sentences, translate_name, use_language
+from journeysim.language import MapLanguage, _, get_language, join_sentences, translate_name, use_language
 from journeysim.report.figures.chain_content import get_least_scale
 from journeysim.scenario import Scenario, is_baseline_in_grid, list_grid_points, list_swept_paths
 
@@ -85,7 +85,11 @@ def build_sweep_content(result: Run | VariantComparison) -> SweepContent:
     grid, first = _find_points(scenario), rank_rows(next(iter(runs.values())))
     paths = list_swept_paths(grid)
     is_choice = bool(first.card.proposals) and not any(map(_CIRCUMSTANCE.search, paths))
-    with use_language({name: _name_values(grid[name], paths) for name in grid if "=" in name}):
+    spoken, names = (
+        cast(MapLanguage, get_language()),
+        {name: _name_values(grid[name], paths) for name in grid if "=" in name},
+    )
+    with use_language(spoken.with_wording(spoken.wording.with_labels(names))):
         answer = (
             build_short_answer(result, "page")
             if isinstance(result, Run)
