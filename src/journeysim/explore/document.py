@@ -14,6 +14,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.pages.assembly import assemble_page
+from journeysim.scenario import DEFAULT_OPTION_NAME
 
 if TYPE_CHECKING:
     from journeysim.errors import JourneySimError
@@ -67,6 +68,7 @@ def _translate_header(header: Mapping[str, Any], journey: Journey) -> dict[str, 
         "names": {
             name: translate_name(name).replace("_", " ") for name in (*journey.staff, *journey.touchpoints)
         },
+        "baseline": "" if (name := translate_name(DEFAULT_OPTION_NAME)) == DEFAULT_OPTION_NAME else name,
         "options": [*map(translate_name, header["options"])],
         # The currency follows an amount directly, so it includes any space.
         "currency": currency if get_language() == "zh" and not currency.isascii() else f" {currency}",

@@ -83,7 +83,7 @@ class Explorer:
         estimate from the visits. A map that cannot have a market gives only the figures for the branch.
     model : the word-of-mouth model: ``cascade``, ``threshold``, ``well_mixed`` or ``none``. By default, the
         scenario's model is used.
-    replications : the number of replications; by default 16, or 30 without a market.
+    replications : the number of replications; by default the scenario's, or else as in `run`.
     jobs : the maximum number of worker processes, by default 2. With 1, the work stays in this process.
 
     Raises

@@ -15,6 +15,7 @@ from journeysim.errors import InputError, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey import REMOVE, Document, Journey
 from journeysim.language import (
+    LANGUAGES,
     _,
     capitalise,
     get_language,
@@ -201,7 +202,7 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
     ----------
     source : the journey map or scenario.
     customers : our number of customers; None for the scenario's number or an estimate from the visits.
-    replications : the number of replications; None for the default of ``journeysim run``.
+    replications : the number of replications; None for as many as in ``journeysim run``.
 
     Raises
     ------
@@ -218,6 +219,12 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
     data, document = _extract_today(original, source if isinstance(source, Path) else None)
     if replications is not None:
         data["replications"] = replications
+    elif "replications" in document.data:
+        data["replications"] = original.replications
+    for language in LANGUAGES if original.baseline != DEFAULT_OPTION_NAME else ():
+        with use_language(original.spoken(language)):
+            names = {DEFAULT_OPTION_NAME: translate_name(original.baseline)}
+        data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
 
     def load(market: Mapping[str, Any] | None) -> Baseline:
         written = data

@@ -5,6 +5,12 @@ const FRAME_MS = 40; // a low frame rate leaves the processor to the simulation
 const MIN_TEXT_SCALE = 0.5;
 const ROW_NAMES = { today: "Today", what_if: "What if" };
 
+// Return the scenario's own name for a row, if it has one.
+function getRowName(row) {
+  const { baseline, options } = getLocalText();
+  return (row === "today" ? baseline : options[header.options.indexOf(state.option)]) || translate(ROW_NAMES[row]);
+}
+
 const state = {
   language: null,
   values: {}, // the sliders that differ from today, by name
@@ -87,7 +93,7 @@ class Card {
     const classes = [this.row, isOutdated && (this.shown ? "outdated" : "empty")];
     if (this.shown) classes.push(...this.renderFigure());
     this.node.className = classes.filter(Boolean).join(" ");
-    this.node.dataset.row = translate(ROW_NAMES[this.row]);
+    this.node.dataset.row = getRowName(this.row);
     this.node.ariaLabel = `${translate(this.stage.title)}: ${this.node.dataset.row}`;
     this.node.ariaBusy = isOutdated;
 
@@ -117,6 +123,7 @@ class Card {
       this.playButton.title = this.playButton.ariaLabel = translate(state.isPlaying ? "Pause" : "Play");
     }
     const { judgement } = state.snapshot;
+    this.caption.firstChild.className = this.isToday ? "" : getTone(judgement, this.stage.captioned);
     if (own.text === today.text || judgement?.effects[own.metric] === "same") return [];
     return [own.value > today.value ? "higher" : "lower", getTone(judgement, own.metric)];
   }
@@ -203,7 +210,10 @@ function renderLabels() {
   setText($("#assumed"), customers);
   setText($("#language"), state.language === "zh" ? "English" : "中文");
   $("#language").lang = state.language === "zh" ? "en" : "zh-CN";
-  for (const [row, name] of Object.entries(ROW_NAMES)) setText($(`#rows>.${row}`), translate(name));
+  for (const row in ROW_NAMES) {
+    setText($(`#rows>.${row}`), getRowName(row));
+    shrinkToFit($(`#rows>.${row}`));
+  }
   for (const { stage, section, heading, zoom } of stages) {
     setText(heading, translate(stage.title));
     section.classList.toggle("enlarged", stage === state.enlarged);

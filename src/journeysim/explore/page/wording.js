@@ -52,23 +52,13 @@ const addSign = (number, text) => (/[1-9]/.test(text) ? (number < 0 ? "−" : "+
 const roundLikeToday = (count, today) => Math.round(today) + Math.round(count - today);
 const formatSigned = (number) => addSign(number, formatNumber(Math.abs(number)));
 
-// Format an amount with its sign, in the units of the command line (see `choose_money_unit`).
+// Format a preliminary amount, of which only two digits are worth showing.
 function formatMoney(amount) {
-  const chinese = [
-    [1e8, 1e8, 2, "亿"],
-    [1e4, 1e4, 1, "万"],
-  ];
-  const english = [
-    [999500, 1e6, 1, "M"],
-    [1e4, 1e3, 0, "k"],
-  ];
-  const size = Math.abs(amount);
-  const units = state.language === "zh" ? chinese : english;
-  const [, factor, decimals, unit] = units.find(([minimum]) => size >= minimum) ?? [0, 1, 0, ""];
-  return addSign(amount, formatNumber(size / factor, decimals) + unit);
+  const notation = state.language === "zh" ? "compact" : "standard";
+  return addSign(amount, Math.abs(amount).toLocaleString(state.language, { notation, maximumSignificantDigits: 2 }));
 }
 
-const formatAmount = (amount) => (formatMoney(amount) + getLocalText().currency).trim();
+const formatAmount = (text) => (text + getLocalText().currency).trim();
 
 function formatPeriod() {
   if (header.months === 12) return translate("a year");
@@ -102,10 +92,10 @@ const VERDICT_TONES = { choose: "better", keep: "worse" };
 // Return what happens to the cases of a journey that takes days, as [sentence, metric, values], or null if the changes
 // make no difference to them. An overload comes first, because no duration is stable then.
 function describeCases(today, whatIf, judgement, isChanged) {
-  const { days, overload_per_day: growth } = whatIf.cases;
+  const { overload_per_day: growth } = whatIf.cases;
   const values = {
-    days: formatDays(days),
-    share: formatPercent(whatIf.success_fraction),
+    days: quoteDays(whatIf),
+    share: quoteSuccesses(whatIf),
     n: formatAverage(growth ?? 0),
   };
   const differs = (metric, text, before) => text !== before && judgement?.effects[metric] !== "same";
@@ -117,7 +107,7 @@ function describeCases(today, whatIf, judgement, isChanged) {
       header.has_outcomes ? "Today, *{share}* succeed, after *{days}* on average" : "Today, a case takes *{days}*",
     );
   }
-  const [shareToday, daysToday] = [formatPercent(today.success_fraction), formatDays(today.cases.days)];
+  const [shareToday, daysToday] = [quoteSuccesses(today), quoteDays(today)];
   const changesShare =
     differs("success_fraction", values.share, shareToday) && judgement?.effects.success_fraction !== "uncertain";
   if (isOverloaded(today.cases) && !isOverloaded(whatIf.cases))
@@ -145,8 +135,8 @@ function writeHeadline({ moves, today, what_if, effect, judgement, final, warm_u
     changes: describeChanges(moves),
     period: formatPeriod(),
     target: formatMinutes(header.target_wait_min),
-    share: formatPercent(what_if.branch.service_level),
-    today: formatPercent(today.branch.service_level),
+    share: quoteServiceLevel(what_if.branch),
+    today: quoteServiceLevel(today.branch),
   };
   const write = (sentence, tone = "", more = {}) => ({ text: formatMessage(sentence, { ...parts, ...more }), tone });
   const writeChange = (sentence, metric, more) => {
@@ -183,7 +173,7 @@ function writeHeadline({ moves, today, what_if, effect, judgement, final, warm_u
 }
 
 // Return { text, tone } entries for the line below the answer: the range of the effect, the money and the verdict.
-function writeDetails({ values, option, effect, judgement }) {
+function writeDetails({ values, option, effect, judgement, what_if }) {
   if (!option && !Object.keys(values).length) {
     const hint = pageData.pack
       ? formatMessage("Move the first slider, and one other slider at a time.")
@@ -195,25 +185,31 @@ function writeDetails({ values, option, effect, judgement }) {
   const verdict = { text: words && `*${words}*`, tone: `verdict ${tone}` };
   if (!effect) return [verdict];
   const { customers, npv, annual_cost } = effect;
-  const range = formatMessage("{range}: *{low} to {high}* customers", {
+  const range = formatMessage("*{n}* customers ({range}: {low} to {high})", {
+    n: formatSigned(customers.mean),
     range: translate(header.has_percentiles ? "80% range" : "min to max"),
     low: formatSigned(customers.low),
     high: formatSigned(customers.high),
   });
-  const amounts = { npv: formatAmount(npv.mean), low: formatMoney(npv.low), high: formatMoney(npv.high) };
+  const { quote } = what_if.branch;
+  const estimated = formatMessage("{low} to {high}", { low: formatMoney(npv.low), high: formatMoney(npv.high) });
+  const amounts = quote("npv_range")
+    ? { npv: formatAmount(quote("worth_3_years")), range: quote("npv_range") }
+    : { npv: formatAmount(formatMoney(npv.mean)), range: estimated };
+  const quoted = quote("extra_cost_per_year") ?? "";
   const cost = formatMessage("Annual cost: *{cost}* (income from customers is unknown)", {
-    cost: formatAmount(annual_cost),
+    cost: formatAmount(annual_cost > 0 && /^\d/.test(quoted) ? `+${quoted}` : formatMoney(annual_cost)),
   });
   const money = header.has_margins
-    ? formatMessage("3-year NPV: *{npv}* ({low} to {high})", amounts)
+    ? formatMessage("3-year NPV: *{npv}* ({range})", amounts)
     : annual_cost && cost;
   // A what-if can be rejected for other reasons than money.
-  const isDecisive = header.has_margins && npv.mean > 0 === (tone === "better");
+  const isDecisive = header.has_margins && npv.low * npv.high > 0 && npv.mean > 0 === (tone === "better");
   return [{ text: capitalise(range) }, { text: money || "", tone: isDecisive ? tone : "" }, verdict];
 }
 
 // Explain how much of the change in customers is due to stories. Return { text, share }; `share` can be null.
-function writeCauses({ effect, judgement, model }) {
+function writeCauses({ effect, judgement, model, what_if }) {
   if (!header.has_market)
     return {
       text: translate("This journey map cannot have a market, so word of mouth and churn are not shown."),
@@ -226,23 +222,19 @@ function writeCauses({ effect, judgement, model }) {
     return { text: translate("Stories are only one cause: customers also leave over their own visits."), share: null };
   // The parts are rounded first, so that they add up to the total in the headline.
   const sign = Math.sign(effect.customers.mean);
-  const [total, stories, leavers] = [effect.customers.mean, effect.word_of_mouth.mean, -effect.lost.mean].map((count) =>
-    Math.round(sign * count),
-  );
+  const [total, stories] = [effect.customers, effect.word_of_mouth].map(({ mean }) => Math.round(sign * mean));
   if (stories <= 0 || stories >= total) {
     const parts = { stories: formatSigned(sign * stories), own: formatSigned(sign * (total - stories)) };
     const text =
       "*Word of mouth, whose effect is assumed, accounts for {stories}*, and customers' own visits for {own}.";
     return { text: formatMessage(text, parts), share: null };
   }
-  const counts = { total, stories, leavers, newcomers: total - leavers };
-  for (const name in counts) counts[name] = formatNumber(counts[name]);
-  const split =
-    tone === "worse"
-      ? "{leavers} more leave and {newcomers} fewer join."
-      : "{leavers} fewer leave and {newcomers} more join.";
-  const cause = "*Stories explain only {stories} of the {total}*; the rest is due to people's own visits.";
-  const shown = leavers > 0 && leavers < total ? [split, cause] : [cause];
+  const [kept, won] = ["customers_kept", "customers_won"].map(what_if.branch.quote);
+  const counts = { total: formatNumber(total), stories: formatNumber(stories), kept, won };
+  const shown = [
+    "Customers kept {kept}, won {won}.",
+    "*Stories explain only {stories} of the {total}*; the rest is due to people's own visits.",
+  ];
   const text = shown.map((sentence) => formatMessage(sentence, counts)).join(state.language === "zh" ? "" : " ");
   return { text, share: stories / total };
 }

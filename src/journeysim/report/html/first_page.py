@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
@@ -33,6 +34,8 @@ from journeysim.report.html.result_picture import ResultPicture, build_result_pi
 from journeysim.roster.tables import WallRoster, build_wall_roster
 from journeysim.utils.text_tables import DataTable, measure_display_width
 
+_PAGE_LINES = 42
+"""The room that the picture leaves on a sheet of A4, in rows of the table."""
 _MAX_CHANGES = 3
 """Number of an option's changes that the first page describes."""
 _MAX_HEADLINE_WIDTH = 110
@@ -45,7 +48,7 @@ class OptionSummary:
 
     name: str
     changes: str
-    explanation: str  # how its NPV follows from customers, income and costs; can be empty
+    explanation: str  # what the parts of its NPV leave unexplained; can be empty
 
 
 @dataclass(frozen=True)
@@ -87,7 +90,7 @@ def build_first_page(run: Run) -> FirstPage:
     chain = encode_chain(build_chain_content(run)) if has_chain(run) else None
     metric = decision.metric or card.default_metric
     is_compared = len(shown) > 1 or not chain
-    return FirstPage(
+    page = FirstPage(
         origin=" · ".join(dict.fromkeys(map(translate_name, (journey.name, run.scenario.name)))),
         headline=_compose_headline(run, decision.option),
         lead=lead,
@@ -101,6 +104,30 @@ def build_first_page(run: Run) -> FirstPage:
         roster=build_wall_roster(run, decision.option),
         remarks=remarks,
         lines=answer.lines,
+    )
+    # The parts of the NPV go last, and only if the chain shows them.
+    spares = sorted({1, *(row.spare for row in answer.rows if row.spare)}, reverse=True)
+    forms = [
+        replace(page, table=_tabulate(card, answer.drop_rows(spare)))
+        for spare in (*spares, *[0] * bool(chain))
+    ]
+    return next((each for each in forms if _count_lines(each) <= _PAGE_LINES), forms[-1])
+
+
+def _count_lines(page: FirstPage) -> float:
+    """Estimate the printed height of the texts and the table, in rows of the table."""
+
+    def count(texts: Iterable[str], width: float) -> int:
+        return sum(math.ceil(measure_display_width(text) / width) for text in texts)
+
+    options = (f"{each.name} {each.changes} {each.explanation}" for each in page.options)
+    columns = len(page.table.head) - 2
+    return (
+        1.8 * count([page.headline], 50)
+        + 1.3 * count(page.lead, 95)
+        + max(count([name], 60 / columns) for name in page.table.head)
+        + count((row[1] for row in page.table.rows), 75 - 10 * min(columns, 4))
+        + 1.1 * count((*page.notes, *page.table.notes, *options), 112)
     )
 
 
