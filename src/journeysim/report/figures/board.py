@@ -45,7 +45,7 @@ class Board:
 
         parts, room = text.split("\n"), width if lines == 1 else 0.85 * width * lines
         room = (
-            width if measure(parts[0]) < 1.15 * width else room
+            width if max(map(measure, parts)) < 1.15 * width else room
         )  # slightly smaller reads better than broken
         size *= min(1.0, max(0.6, 0.99 * room / (max(map(measure, parts)) or 1.0)))
         wrapped = [line for part in parts for line in wrap_lines(part, width, lines, measure)]

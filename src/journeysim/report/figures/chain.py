@@ -153,7 +153,7 @@ def _draw_driver(board: Board, content: ChainContent, row: AnswerRow, columns: _
 def _draw_effect(board: Board, content: ChainContent, path: Path, columns: _Columns, y: float) -> None:
     """Draw what a path leads to, with the number of any customers kept or won."""
     middle, width = (columns.effect + columns.part) / 2, columns.part - columns.effect - 0.1
-    heading, tone = path.name_effect()
+    heading, tone = content.name_link(path.part, path.judgement)
     board.draw_banner(columns.effect, columns.part, y, heading, tone)
     if path.part == FROM_OUTCOMES:
         board.write(middle, y - 0.48, _("after the costs of their steps"), 14, width)

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from journeysim.answer import CUSTOMERS, NPV, Run
+from journeysim.answer.decision.records import Verdict
 from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
     GOOD_STORIES,
@@ -65,7 +66,7 @@ _PLAIN_HEADINGS = LINKS | {
     FROM_OUTCOMES: gettext_noop("Value of outcomes"),
     "money": gettext_noop("Profit uncertain"),
 }
-_TURNS = {PAYBACK_YEAR: gettext_noop("Pays back late"), BEHIND_YEAR: gettext_noop("Falls behind later")}
+TURNS = {PAYBACK_YEAR: gettext_noop("Pays back late"), BEHIND_YEAR: gettext_noop("Falls behind later")}
 _MAX_ASKED = 4
 _NOT_SERVICE = frozenset({"market", "behaviour", "margin_per_year", "sales_factor"})
 
@@ -78,10 +79,6 @@ class Path:
     part: str  # of the NPV
     judgement: str  # of the customers or, without them, of the part
     customers: CustomerGain | None = None
-
-    def name_effect(self) -> tuple[str, Tone]:
-        """Return the banner of what the driver leads to."""
-        return _choose_banner(self.part, self.judgement, self.part)
 
 
 @dataclass(frozen=True)
@@ -102,19 +99,26 @@ class ChainContent:
     asked: tuple[AnswerRow, ...]
     npv: Spread | None
     rivals: tuple[str, ...]  # the next best option, if any
+    is_too_few: bool  # whether the verdict says that the simulations are too few to tell
+
+    def name_link(self, metric: str, judgement: str, link: str = "") -> tuple[str, Tone]:
+        """Return the banner of a metric, or else that of its link."""
+        if judgement not in TONES or self.is_too_few:
+            return _(_PLAIN_HEADINGS.get(metric) or _PLAIN_HEADINGS[link]), NO_TONE
+        return _((_HEADINGS.get(metric) or _HEADINGS[link])[judgement == "worse"]), TONES[judgement]
 
     def name_row(self, row: AnswerRow) -> tuple[str, Tone]:
         """Return a row's banner, which claims a direction only where the table does."""
         metric = row.key.metric
         link = "waiting" if FIGURES[metric].unit == "days" else row.link
-        return _choose_banner(metric, row.cells[self.option].judgement, link)
+        return self.name_link(metric, row.cells[self.option].judgement, link)
 
     def name_total(self) -> tuple[str, Tone]:
         """Return the NPV's banner, which shares any doubt of the verdict."""
-        for metric in filter(self.describe_row, _TURNS):
-            return _(_TURNS[metric]), NO_TONE
+        for metric in filter(self.describe_row, TURNS):
+            return _(TURNS[metric]), NO_TONE
         is_sure = self.npv is not None and self.npv.low * self.npv.high > 0
-        return _choose_banner(NPV, self.overall[NPV].cells[self.option].judgement * is_sure, "money")
+        return self.name_link(NPV, self.overall[NPV].cells[self.option].judgement * is_sure, "money")
 
     def quote(self, row: AnswerRow) -> str:
         """Return a row's figures, such as "2.4 → 1.0"."""
@@ -133,12 +137,6 @@ class ChainContent:
         rows = (self.cause, *(path.driver for path in self.paths), RETENTION, KEPT, WON, NPV, *self.parts)
         title = _("{subject}: {text}").format(subject=_("From waits to retention"), text=names)
         return _("; ").join(filter(None, (title, *map(self.describe_row, rows))))
-
-
-def _choose_banner(metric: str, judgement: str, link: str) -> tuple[str, Tone]:
-    if judgement not in TONES:
-        return _(_PLAIN_HEADINGS.get(metric) or _PLAIN_HEADINGS[link]), NO_TONE
-    return _((_HEADINGS.get(metric) or _HEADINGS[link])[judgement == "worse"]), TONES[judgement]
 
 
 def get_drawn_value(cell: Cell) -> float:
@@ -218,6 +216,7 @@ def build_chain_content(run: Run) -> ChainContent:
         asked=(*asked[:_MAX_ASKED],),
         npv=ranking.accounts[subject].npv,
         rivals=tuple(name for name in answer.shown[1:2] if name in proposals),
+        is_too_few=ranking.decision.verdict is Verdict.TOO_FEW,
     )
 
 

@@ -20,11 +20,12 @@ from journeysim.report.figures.sweep_content import Point, SweepContent, build_s
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS, TONES
 
-_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.0, 5.25, 0.6, 1.15
+_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.2, 5.3, 0.6, 1.15
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
 _RANGE: Mapping[str, Any] = {"color": NO_TONE.colour_on_dark, "marker": "s"}
 _Styles = Mapping[str, Mapping[str, Any]]
-_Label = tuple[float, float, str, Mapping[str, Any]]
+_Label = tuple[float, Sequence[float], str, Mapping[str, Any]]
+"""The position, the possible heights, the text and the style of a label."""
 
 
 def plot_sweep(
@@ -62,7 +63,7 @@ def plot_sweep(
                 va="top",
             )
             board.write(
-                (left + right) / 2, _FLOOR - 0.75, content.key, 15, right - left - 0.3, lines=2, va="top"
+                (left + right) / 2, _FLOOR - 0.95, content.key, 15, right - left - 0.3, lines=2, va="top"
             )
             _draw_panel(
                 board, content, key, styles, _place_points(content.points, left + _INSET, right - _INSET)
@@ -89,7 +90,7 @@ def _place_points(points: Sequence[Point], left: float, right: float) -> dict[Po
     """Return the position of each point. Those outside the grid stand to its left."""
     apart = [*dict.fromkeys(each.line for each in points if each.place is None)]
     places = sorted({each.place for each in points if each.place is not None})
-    step = (right - left) / max(len(apart) + min(len(places), 4) - 1, 1)
+    step = (right - left) / (len(apart) + 3)
     return {
         each: left + step * apart.index(each.line)
         if each.place is None
@@ -114,9 +115,8 @@ def _draw_panel(
         line = [each for each in x if each.line == name and each.place is not None]
         board.draw_line([x[each] for each in line], [y[each] for each in line], style["color"], 3)
     labels: list[_Label] = []
-    for point in sorted(
-        x, key=lambda each: (not each.is_recommended, not each.is_baseline, x[each] not in ends)
-    ):
+    order = sorted(x, key=lambda each: (not each.is_recommended, not each.is_baseline, x[each] not in ends))
+    for point in order:
         band = np.interp(ranges[point], *scale)
         board.draw_line([x[point]] * band.size, band, _RANGE["color"], 14, zorder=1, solid_capstyle="butt")
         board.draw_mark(x[point], y[point], **styles[content.baseline if point.is_baseline else point.line])
@@ -130,18 +130,23 @@ def _draw_panel(
             if point.is_recommended
             else {"color": OPTION_COLOUR}
         )
-        labels.append((x[point], np.nan_to_num(y[point], nan=_CEILING) + 0.34, cells[point].text, style))
-        labels.append((x[point], _FLOOR - 0.42, point.tick, STRONG if point.is_recommended else {}))
-    _write_labels(board, labels)
+        at, gap = np.nan_to_num(y[point], nan=_CEILING), 0.33 + 0.1 * cells[point].text.count("\n")
+        labels.append((x[point], (at + gap, at - gap)[:: -1 if at < zero else 1], cells[point].text, style))
+    ticks = {x[each]: each.tick for each in order}
+    labels += [
+        (at, (_FLOOR - 0.58, _FLOOR - 0.83)[: 1 + (len(ticks) < 7)], text, {}) for at, text in ticks.items()
+    ]
+    _write_labels(board, labels, [(x[each], y[each], 0.05) for each in x if y[each] > 0])
 
 
-def _write_labels(board: Board, labels: Sequence[_Label]) -> None:
-    """Write the labels in their order, except those that would cover an earlier one."""
-    taken: list[tuple[float, float, float]] = []
-    paper = {"fc": "white", "alpha": 0.8, "lw": 0, "pad": board.scale}
-    for x, y, text, style in labels:
-        size = 17 if (length := measure_display_width(text)) < 6 else 14
+def _write_labels(board: Board, labels: Sequence[_Label], taken: list[tuple[float, float, float]]) -> None:
+    """Write each label at its first free height, if any. ``taken`` has centres and half widths."""
+    paper = {"fc": "white", "alpha": 0.85, "lw": 0, "pad": board.scale}
+    for x, heights, text, style in labels:
+        size = 17 if (length := measure_display_width(text)) < 6 else 15
         half = min(length * size / 115, _LABEL_WIDTH) / 2
-        if text and all(abs(x - at) > half + room or abs(y - height) > 0.24 for at, height, room in taken):
-            board.write(x, y, text, size, _LABEL_WIDTH, lines=1 + (" " in text), bbox=paper, **style)
-            taken.append((x, y, half))
+        for y in heights:
+            if text and all(abs(x - at) > half + room or abs(y - other) > 0.22 for at, other, room in taken):
+                board.write(x, y, text, size, _LABEL_WIDTH, lines=1 + (" " in text), bbox=paper, **style)
+                taken.append((x, y, half))
+                break

@@ -35,7 +35,7 @@ from journeysim.errors import format_inline_value
 from journeysim.journey import split_path
 from journeysim.journey.yaml.scalars import is_duration, parse_duration
 from journeysim.language import MapLanguage, _, get_language, join_sentences, translate_name, use_language
-from journeysim.report.figures.chain_content import get_least_scale
+from journeysim.report.figures.chain_content import TURNS, get_least_scale
 from journeysim.scenario import Scenario, is_baseline_in_grid, list_grid_points, list_swept_paths
 
 _AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
@@ -159,8 +159,14 @@ def _list_panels(run: Run, time: MetricKey, asked: Sequence[MetricKey]) -> Itera
         if any(abs(each.value) > 0 for each in row.cells.values())
     }
     for row in [*filter(None, map(money.get, (NPV, "net_gain_per_year", "extra_cost_per_year")))][:1]:
+        turns = {
+            name: Cell(f"{row.cells[name].text}\n{_(TURNS[metric])}", row.cells[name].value)
+            for metric in TURNS.keys() & money.keys()
+            for name, year in money[metric].cells.items()
+            if year.text
+        }
         yield Panel(
-            replace(row, cells={**row.cells, baseline: Cell("0", 0.0)}),
+            replace(row, cells={**row.cells, **turns, baseline: Cell("0", 0.0)}),
             _LEAST_COST_SHARE * card.compute_total_cost(card.baseline) * card.periods_per_year,
             {
                 name: each.npv[1:]
