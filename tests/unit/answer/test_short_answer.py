@@ -128,8 +128,10 @@ def test_chain_picture_quotes_the_answer(has_axes):
     assert texts[0] == run.recommendation["sentences"][0]
     for label in ("mean wait, min", "satisfied visits", "bad stories heard a year"):
         assert tuple(texts[texts.index(label) + 1 :][:2]) == table[label]
-    assert {" → ".join(table["retention over 3 months"]), table["3-year NPV, GBP"][1]} <= {*texts}
-    assert {"They wait less", "Less bad talk", "More customers"} <= {*texts}
+    assert {"retention " + " → ".join(table["retention over 3 months"]), table["3-year NPV, GBP"][1]} <= {
+        *texts
+    }
+    assert {"They wait less", "Less bad talk", "More customers stay"} <= {*texts}
 
 
 def test_entered_customers_are_not_credited_to_experience_and_have_no_chain():

@@ -302,7 +302,9 @@ def test_cases_show_days_and_backlogs_but_no_duration_of_an_overloaded_team(open
     with create_explorer(tmp_path, CASES_MAP) as explorer, serve(explorer) as server:
         page = open_page(server.address)
         assert re.match(r"Today, \d+% succeed, after [\d.]+ days", page.locator("h1").inner_text())
-        assert re.search(r"Wait for interview\s+14 days\s+\d+% withdraw", page.locator("main").inner_text())
+        assert re.search(
+            r"Wait for interview\s+14\.0 days\s+\d+% withdraw", page.locator("main").inner_text()
+        )
         page.get_by_role("slider", name="Wait for interview").press("Home")
         wait_until_final(page)
         assert "the wait for interview cut from 10 to 1 working day," in page.locator("h1").inner_text()

@@ -193,7 +193,7 @@ def _describe(ranking: Ranking, row: Row, key: str, points: Sequence[Point]) -> 
     ]
     if len(line) < 2 or np.isnan([row.levels[each.option] for each in line]).any():
         return _("Results by {key}").format(key=key)
-    text = _("as the {key} goes from {first} to {last}, {metric} goes from {before} to {after}").format(
+    text = _("with the {key} going from {first} to {last}, {metric} goes from {before} to {after}").format(
         key=key,
         first=line[0].tick,
         last=line[-1].tick,

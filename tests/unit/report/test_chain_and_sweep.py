@@ -1,0 +1,89 @@
+"""The chain and the sweep claim what the answer claims, and no more."""
+
+from __future__ import annotations
+
+import pytest
+from matplotlib.figure import Figure
+from tests.support.synthetic_runs import make_run, make_turning_npv
+
+from journeysim.answer import Scorecard
+from journeysim.report.figures.chain_content import build_chain_content
+
+PLAN = "  Today: {}\n  Plan: {set: {staff.tellers.time_factor: 0.8}, cost_per_year: 9000, cost_once: 400}\n"
+KEPT = {"retained_fraction": (0.9, 0)}
+PARTS = {"npv_from_kept": (5e4, 9), "npv_from_won": (1e4, 9), "npv_from_served": (4e4, 9)}
+
+
+def make_plan(plan, today=None, **settings):
+    return make_run(PLAN, {"Today": KEPT | (today or {}), "Plan": KEPT | plan}, months=12, **settings)
+
+
+def read_texts(figure):
+    return {" ".join(text.get_text().split()): text.get_position() for text in figure.axes[0].texts}
+
+
+def test_each_path_ends_in_its_part_and_both_costs_are_shown():
+    texts = read_texts(make_plan(PARTS | {"worth_3_years": (77_000, 9)}).plot("chain"))
+    for banner, amount in {
+        "Customers kept": "+50,000",
+        "Customers won": "+10,000",
+        "More business": "+40,000",
+        "extra cost, CNY a year: 9,000; one-off cost, CNY: 400": "−23,000",
+    }.items():
+        assert texts[banner][1] == pytest.approx(texts[amount][1], abs=0.05)
+    assert {"More profit", "+77,000"} <= texts.keys()
+
+
+@pytest.mark.parametrize("gains", [[-1e4, *[9e4] * 7], [9e4, 9.1e4]])
+def test_the_banner_shares_the_doubt_of_the_verdict(gains):
+    content = build_chain_content(make_plan({"worth_3_years": gains}, replications=len(gains)))
+    assert "uncertain" in content.title or "too few" in content.title
+    assert content.name_total()[0] == "Profit uncertain"
+
+
+@pytest.mark.parametrize(("sign", "banner"), [(1, "Pays back late"), (-1, "Falls behind later")])
+def test_the_banner_tells_of_a_later_turn(sign, banner):
+    changes, _year = make_turning_npv(sign)
+    assert build_chain_content(make_plan(changes["Plan"], changes["Today"])).name_total()[0] == banner
+
+
+@pytest.mark.parametrize("kind", ["chain", "overview"])
+def test_a_run_without_parts_is_drawn_with_what_was_asked(kind):
+    run = make_plan({"segment/vip/wait_mean_min": (-1.2, 0.01)}).ask("wait by segment")
+    figure = run.plot(kind)
+    texts = [figure.get_suptitle(), *(text.get_text() for axes in figure.axes for text in axes.texts)]
+    assert run.recommendation["sentences"][0] in " ".join(" ".join(texts).split())
+    assert "1.8" in texts
+
+
+def test_another_mix_of_cases_has_no_bar(monkeypatch):
+    monkeypatch.setattr(Scorecard, "satisfaction_metric", "good_cases_fraction")
+    monkeypatch.setattr(Scorecard, "changes_only_mix", lambda *_: True)
+    figure = make_plan({"good_cases_fraction": (0.6, 0.001)}, {"good_cases_fraction": (0.8, 0)}).plot("chain")
+    assert {"other mix", "Satisfaction"} <= read_texts(figure).keys()
+    before, after = (bars[0].get_width() for bars in figure.axes[0].containers[2:4])
+    assert before > after == 0
+
+
+def test_a_sweep_shows_the_loss_and_keeps_a_trifle_small():
+    changes = {
+        f"{3 + n} tellers": {"worth_3_years": (-3e5 * n, 9 * n), "retained_fraction": (0.9 + n / 1000, 0)}
+        for n in range(3)
+    }
+    grid = "  Today: {}\ngrid: {staff.tellers.count: [3, 4, 5]}\n"
+    run = make_run(grid, {"Today": KEPT} | changes, months=12, replications=16)
+    texts = read_texts(figure := run.plot("sweep", ax=Figure().subplots(1, 3)))
+    assert next(iter(texts)) == run.recommendation["sentences"][0]
+    assert 0 < 5 * (texts["+0.2"][1] - texts["+0.1"][1]) < texts["−300,000"][1] - texts["−600,000"][1]
+    _legend, *rings = (line.get_xdata()[0] for line in figure.axes[0].lines if line.get_mfc() == "none")
+    assert (len(rings), rings[-1]) == (4, texts["3"][0])
+
+
+def test_a_sweep_of_demand_recommends_nothing():
+    changes = {"per_hour=20": {"wait_mean_min": (-3, 0.01)}, "per_hour=44": {"wait_mean_min": (2, 0.01)}}
+    texts = read_texts(make_run("  Today: {}\ngrid: {arrivals.per_hour: [44, 20]}\n", changes).plot("sweep"))
+    assert (
+        next(iter(texts))
+        == "With the arrivals per hour going from 20 to 44, the mean wait goes from 1.0 to 6.0 min."
+    )
+    assert "Recommended" not in texts
