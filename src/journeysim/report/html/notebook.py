@@ -27,10 +27,16 @@ from journeysim.answer import (
 )
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
-from journeysim.answer.tables.details import build_changes_tables, build_comparison_table, list_remarks
+from journeysim.answer.tables.details import (
+    build_changes_tables,
+    build_comparison_table,
+    list_findings,
+    list_remarks,
+)
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, join_sentences, translate_name, use_language
+from journeysim.language.python_terms import name_arguments
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure
 from journeysim.scenario import Scenario
@@ -120,32 +126,48 @@ def _render_run(run: Run) -> str:
 def _render_variant_comparison(comparison: VariantComparison) -> str:
     """Render a comparison of model variants as HTML.
 
-    A statement of whether the best option differs precedes the table of all variants.
+    The short answer precedes the table of all variants.
     """
     table = comparison.format_table()
     rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
-    return _render_block(
-        _render_title(comparison.name),
-        _render_paragraph(comparison.write_answer()),
+    details = (
         _render_table(table.caption, ("variant", "option", *table.head[1:]), rows, text_columns=2),
         *map(_render_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
     )
+    if len(comparison.scenario.options) == 1:
+        return _render_block(
+            _render_title(comparison.name), _render_paragraph(comparison.write_answer()), *details
+        )
+    with use_language(comparison.scenario.spoken()):
+        answer = comparison._build_short_answer()
+        short = answer.tabulate(answer.shown)
+        return _render_block(
+            _render_title(translate_name(comparison.name)),
+            _render_paragraph(join_sentences(answer.verdict)),
+            _render_table("", short.head, short.rows, text_columns=2),
+            *map(_render_paragraph, (*answer.notes, *short.notes)),
+            f"<details><summary>{escape(_('Details'))}</summary>{''.join(details)}</details>",
+        )
 
 
 def _render_details(run: Run) -> list[str]:
     """Render all remarks on the answer, and the tables of differences and of changes."""
-    remarks = [
-        _("{option}: {effect}").format(option=label, effect=join_sentences(sentences))
-        for label, sentences in list_remarks(run, "page")
-    ]
-    tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], " ".join(remarks))
+    lists = [*list_findings(run, "page"), *list_remarks(run, "page")]
+    said = " ".join(line for _heading, lines in lists for line in lines)
+    tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], said)
     sampling = [add_full_stop(describe_sampling(run)), *(() if run.stop is None else run.stop.lines())]
     names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
     return [
-        *map(_render_paragraph, (*remarks, *sampling)),
+        *(_render_list(heading, lines) for heading, lines in lists),
+        *map(_render_paragraph, sampling),
         *map(_render_data_table, tables),
         _render_paragraph(names),
     ]
+
+
+def _render_list(heading: str, lines: Sequence[str]) -> str:
+    items = "".join(f"<li>{escape(line)}</li>" for line in lines)
+    return f"{_render_title(heading)}<ul>{items}</ul>"
 
 
 def _render_data_table(table: DataTable) -> str:
@@ -256,7 +278,7 @@ def _render_title(text: str) -> str:
 
 
 def _render_paragraph(text: str) -> str:
-    return f"<p>{escape(text)}</p>" if text else ""
+    return f"<p>{escape(name_arguments(text))}</p>" if text else ""
 
 
 def _render_warnings(problems: Sequence[object]) -> str:

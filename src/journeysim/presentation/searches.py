@@ -31,6 +31,7 @@ from journeysim.answer import (
 )
 from journeysim.answer.decision.assessment import find_payoff
 from journeysim.answer.remarks import format_horizon
+from journeysim.answer.tables.bases import explain_bases
 from journeysim.errors import format_report_hint
 from journeysim.journey import to_current_path
 from journeysim.language import (
@@ -42,6 +43,7 @@ from journeysim.language import (
     translate_name,
     translate_plural,
 )
+from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Scenario
 from journeysim.search import (
@@ -95,7 +97,7 @@ def format_page(
     above = [translate_name(scenario), *wrap_text(question, "")]
     parts = [
         above,
-        format_labelled(_("Answer"), [answer]),
+        format_labelled(_("Answer"), [mark_illustration(answer)]),
         [*table.format_lines(), *more] if table.rows else [],
     ]
     parts += [second_table or [], below]
@@ -340,6 +342,7 @@ def format_selection(result: Selected) -> str:
             result.guarantee,
             confirmation.format(n=result.fresh.scenario.replications),
             *list_map_warnings(result.scenario),
+            *(note.removesuffix(_(".")) for note in explain_bases(result.scenario, [result.metric])),
             *filter(None, [describe_simulated_days(result.fresh)]),
         ],
         _("Next steps"): _describe_saved_folders([result.folder, result.fresh.folder]),
