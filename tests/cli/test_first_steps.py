@@ -130,9 +130,10 @@ def test_an_option_is_written_as_in_yaml():
 @pytest.mark.slow
 def test_a_sweep_of_durations_in_a_market():
     run = journeysim.run(journeysim.what_if(MAP, days=1), market=MARKET, grid=TIMES, **SMALL)
-    _waits, _satisfaction, retention = run.plot("sweep").axes
-    _today, slow, fast = (100 * run[name]["retained_fraction"] for name in run)
-    assert retention.lines[0].get_xydata().ravel() == pytest.approx([1.5, fast, 9, slow])
+    texts = {text.get_text().rstrip("?"): text.get_position()[0] for text in run.plot("sweep").axes[0].texts}
+    slow, fast = TIMES["touchpoints.desk.service_time"]
+    assert texts[fast] < texts[slow]
+    assert "Retention" in texts
     assert run.cases.height
     assert run.cases.join(run.customers, ["option", "replication", "customer_id"], "anti").is_empty()
 

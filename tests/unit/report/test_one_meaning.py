@@ -15,7 +15,9 @@ from tests.support.pages.trainer_page import go_to
 
 import journeysim
 from journeysim.animation import build_animation
+from journeysim.answer.short.answer import build_short_answer
 from journeysim.explore.offline import build_offline_page
+from journeysim.language import use_language
 from journeysim.metric_table import METRICS
 from journeysim.report import report_html, retention_curve, told_by_month
 from journeysim.report.drawing import build_slide
@@ -27,7 +29,7 @@ from journeysim.utils.units import to_ticks
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")]
 
-OPTION = "All hands"
+OPTION, USUAL, SOONER = "All hands", "照常办理", "提前面谈"
 SCENARIO = """\
 scenario: Parcel shop
 journey:
@@ -70,7 +72,7 @@ def load(**changes):
 
 
 def explore(scenario):
-    return journeysim.Explorer(scenario, replications=scenario.replications, jobs=1)
+    return journeysim.Explorer(scenario, jobs=1)
 
 
 @pytest.fixture(scope="module")
@@ -270,14 +272,69 @@ def test_a_saved_page_shows_an_option_with_other_steps_and_says_why_it_lacks_ano
     page.context.close()
 
 
-def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_lesson():
-    journey = yaml.safe_load(CASES_MAP) | {"hours": {"mon": "09:00-10:00"}}
-    options = {"Today": {}, OPTION: {"set": {"touchpoints.apply.next.interview.after": "3 days"}}}
-    scenario = load(journey=journey, options=options, replications=2)
-    content = build_slide(journeysim.run(scenario, jobs=1, progress=None), compare=OPTION)
+@pytest.fixture(scope="module")
+def permits():
+    """A run of a journey of several days, whose options have Chinese names."""
+    journey = yaml.safe_load(CASES_MAP) | {"hours": {"mon": "09:00-10:00"}, "currency": "CNY"}
+    journey["segments"]["applicant"]["margin_per_year"] = 900
+    sooner = {"set": {"touchpoints.apply.next.interview.after": "3 days"}, "cost_per_year": 12_345}
+    scenario = load(journey=journey, options={USUAL: {}, SOONER: sooner}, baseline=USUAL, replications=4)
+    return journeysim.run(scenario, jobs=1, progress=None)
+
+
+@pytest.fixture(scope="module")
+def permit_explorer(permits):
+    with explore(permits.scenario) as explorer:
+        yield explorer
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_a_journey_of_days_has_the_answers_figures_everywhere(permits, permit_explorer, language, opened):
+    with use_language(permits.scenario.spoken(language)):
+        rows = [row for row in build_short_answer(permits).rows if row.key.of_all]
+        slide = build_slide(permits, compare=SOONER)
+    cells = {row.key.metric: row.cells[SOONER].text.rstrip("?") for row in rows}
+    money = [cells["worth_3_years"], cells["npv_range"]]
+    days, cost = cells["days_to_success_mean"], cells["extra_cost_per_year"]
+    with serve(permit_explorer) as server:
+        page = opened(f"{server.address}#{language}", is_ours=False, reduced_motion="reduce")
+        page.select_option("#option", SOONER)
+        page.wait_for_function("() => journeysim.isFinal()")
+        assert page.locator("#rows b").all_inner_texts() == [USUAL, SOONER]
+        assert "interview" in page.locator("li.better").first.inner_text()
+        live = page.inner_text("body")
+        page.context.close()
+    chain = " ".join(text.get_text() for text in permits.plot("chain", language=language).axes[0].texts)
+    for text, figures in (
+        (live, [*money, days]),
+        (chain, [*money, days, cost]),
+        (f"{slide.money} {slide.bands[1].cells[-1].duration_min.text}", [*money, days, cost]),
+    ):
+        for figure in figures:
+            assert re.search(rf"(?<![\d.]){re.escape(figure)}(?![.,]?\d)", text), figure
+    quoted = permit_explorer.evaluate(option=SOONER).judgement.figures[language]
+    for part in ("customers_kept", "customers_won"):
+        assert quoted[part][1] == cells[part].split()[0]
+
+
+def test_the_report_keeps_the_answers_bases_if_an_option_spares_people_the_queue():
+    journey = yaml.safe_load(SCENARIO)["journey"]
+    door = {"service_time": "1 min", "next": {"desk": 0.9, "leave": 0.1}}
+    journey["touchpoints"] = {"door": door} | journey["touchpoints"]
+    lockers = {"touchpoints.door.next": {"desk": 0.5, "leave": 0.5}}
+    result = journeysim.run(
+        journeysim.what_if(journey, {"Today": {}, OPTION: lockers}), replications=4, jobs=1
+    )
+    report = report_html(result)
+    wait = re.search(r"the baseline\):\D*([\d.]+)", report)[1]
+    assert float(wait) == round(result["Today"]["wait_all_mean_min"], len(wait.partition(".")[2]))
+    assert f"({1 - result[OPTION]['service_level']:.0%} over the whole day)" in report
+
+
+def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_lesson(permits, permit_explorer):
+    content = build_slide(permits, compare=SOONER)
     wait = content.bands[1].cells[content.locate_part(("delay", "interview"))].duration_min
-    with explore(scenario) as explorer:
-        steps = explorer.evaluate(option=OPTION).what_if.branch.steps
+    steps = permit_explorer.evaluate(option=SOONER).what_if.branch.steps
     assert [each.days * 24 * 60 for each in steps if each.kind == "delay"] == [pytest.approx(wait.value)]
-    assert content.headline in generate_lessons(scenario)[0].animation["headline"]
+    assert content.headline in generate_lessons(permits.scenario)[0].animation["headline"]
     assert wait.text in content.headline

@@ -35,6 +35,7 @@ from journeysim.errors import format_inline_value
 from journeysim.journey import split_path
 from journeysim.journey.yaml.scalars import is_duration, parse_duration
 from journeysim.language import MapLanguage, _, get_language, join_sentences, translate_name, use_language
+from journeysim.language.illustration import mark_illustration
 from journeysim.report.figures.chain_content import TURNS, get_least_scale
 from journeysim.scenario import Scenario, is_baseline_in_grid, list_grid_points, list_swept_paths
 
@@ -102,7 +103,7 @@ def build_sweep_content(result: Run | VariantComparison) -> SweepContent:
     asked = [row.key for row in answer.rows if row.is_asked][:1]
     described = read_row(first.card, asked[0], is_asked=True) if asked else time
     return SweepContent(
-        answer.verdict[0] if is_choice else _describe(first, described, key, points),
+        answer.verdict[0] if is_choice else mark_illustration(_describe(first, described, key, points)),
         join_sentences(answer.footer[len(runs) > 1 :]),  # without the remark on a table of variants
         key,
         translate_name(scenario.baseline),

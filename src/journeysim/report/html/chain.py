@@ -6,7 +6,7 @@ Each part has one picture and one sentence. A run gets only the parts for which 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from journeysim.answer import (
     CUSTOMERS,
@@ -15,6 +15,7 @@ from journeysim.answer import (
     SATISFIED_CASES,
     SERVICE_LEVEL,
     EffectSize,
+    MetricKey,
     OptionResult,
     Scorecard,
     compute_very_satisfied_share,
@@ -27,6 +28,7 @@ from journeysim.answer import (
     format_target,
     format_value,
 )
+from journeysim.answer.estimates.effects import MetricEffect, compare_options
 from journeysim.answer.tables.bases import explain_bases
 from journeysim.language import _, join_sentences, translate_name
 from journeysim.market import MONTHS_PER_YEAR
@@ -126,7 +128,7 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     The result is None if hardly anybody misses the target.
     """
     card, half_hours = context.card, context.card.run.half_hours
-    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in card.options}
+    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in _list_queueing(card)}
     today = late[context.baseline.name]
     if len(today) < 2 or max(today.values()) < _MIN_LATE_PERCENT:
         return None
@@ -172,9 +174,26 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     )
 
 
+def _list_queueing(card: Scorecard) -> Sequence[OptionResult]:
+    """Return the results whose service level covers only those who queue, unless an option has nobody."""
+    own = card.run.options
+    is_known = all(get_mean(each, SERVICE_LEVEL) >= 0 for each in own)
+    return own if is_known and card.waits_cover_all_visits else card.options
+
+
+def _get_share(
+    card: Scorecard, option: OptionResult, metric: str, scope: str = "all", name: str = ""
+) -> MetricEffect:
+    """Return an option's effect on a share, over the same people as in the answer."""
+    results = {each.name: each for each in _list_queueing(card)}
+    baseline = results.pop(card.baseline.name)
+    return compare_options(MetricKey(scope, name, metric), baseline, [*results.values()])[option.name]
+
+
 def _add_base(card: Scorecard, note: str) -> str:
     """Add whom the service level covers to a chart's note."""
-    return join_sentences([*filter(None, [note]), *explain_bases(card.run.scenario, [SERVICE_LEVEL])])
+    scope = "half_hour" if _list_queueing(card) is card.run.options else "all"
+    return join_sentences([*filter(None, [note]), *explain_bases(card.run.scenario, [SERVICE_LEVEL], scope)])
 
 
 def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_start: int, late: str) -> str:
@@ -183,8 +202,8 @@ def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_
     The result is empty if the option makes no difference, or if it changes only some days.
     """
     names = (card.run.half_hours[each] for each in (start, today_start))
-    effects = [card.get_effect(option, SERVICE_LEVEL, "half_hour", name) for name in names]
-    effects.append(card.get_effect(option, SERVICE_LEVEL))
+    effects = [_get_share(card, option, SERVICE_LEVEL, "half_hour", name) for name in names]
+    effects.append(_get_share(card, option, SERVICE_LEVEL))
     if all(effect.size is EffectSize.SAME for effect in effects) or _describe_day_change(card, option):
         return ""
     clause = (
@@ -236,7 +255,7 @@ def _build_waits_by_option(context: ChainContext) -> ChainPart:
     card, selection = context.card, context.select_by_metric(SERVICE_LEVEL)
     bars = []
     for option in (context.baseline, *selection.options):
-        effect = card.get_effect(option, SERVICE_LEVEL)
+        effect = _get_share(card, option, SERVICE_LEVEL)
         bars.append(
             Bar(
                 translate_name(option.name),
@@ -268,7 +287,7 @@ def _format_shortfall(card: Scorecard, option: OptionResult, metric: str) -> str
 
     The result is rounded like the metric in the recommendation.
     """
-    effect = card.get_effect(option, metric)
+    effect = _get_share(card, option, metric)
     return format_level(effect, 1 - effect.after)
 
 
@@ -276,7 +295,9 @@ def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, met
     """Describe how a what-if option changes the share of visits with long waits or unhappy customers."""
     if option is None:
         return ""
-    effect = card.get_effect(option, metric)
+    effect = _get_share(card, option, metric)
+    if metric == SATISFIED_CASES and card.changes_only_mix(option):
+        return _("with “{option}”, only the mix of cases changes").format(option=option.name)
     if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(card, option)):
         return on_its_days
     if effect.size is EffectSize.SAME:
@@ -302,7 +323,10 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
         title, heading = _("How cases felt"), _("Cases by how the customer felt about the whole")
         finding = _("{share} of cases leave the customer dissatisfied")
     for option in (context.baseline, *selection.options):
-        effect = card.get_effect(option, metric)
+        if metric == SATISFIED_CASES and option is not card.baseline and card.changes_only_mix(option):
+            bars.append(Bar(translate_name(option.name), (("neutral", 0.0),), _("other mix")))
+            continue
+        effect = _get_share(card, option, metric)
         satisfied = effect.after
         very = compute_very_satisfied_share(satisfied, get_mean(option, "visit_promoter_score"))
         very = get_mean(option, "very_good_cases_fraction") if metric == SATISFIED_CASES else very

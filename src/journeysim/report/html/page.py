@@ -115,7 +115,7 @@ def _render_run_report(run: Run) -> str:
         in_market=in_market,
         overview=_summarise_option_effects(run.on_equal_terms, in_market=in_market),
         baseline=scenario.baseline,
-        standing=describe_main_results(run.baseline, has_market=in_market),
+        standing=describe_main_results(get_scorecard(run).baseline, has_market=in_market),
         answers=[
             (
                 describe_option(run, option.name),

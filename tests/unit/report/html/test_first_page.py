@@ -196,13 +196,12 @@ def test_chinese_summary_names_each_option_once():
     assert texts(page, ".//ul[@class='answers']/li/strong")[0] == "Fifth teller"
 
 
-def test_npv_is_split_into_income_and_discounted_costs():
-    changes = {"Fifth teller": {"worth_3_years": (100_000.0, 10.0), "customers_end": (40.0, 1.0)}}
-    row = build_first_page(make_run(OPTIONS, changes, months=12)).options[0]
-    costs = sum(30_000 / 12 / 1.1 ** (month / 12) for month in range(1, 37)) / 1000
-    assert row.explanation == (
-        "Customers in month 12: +40. "
-        f"Over 3 years (thousand CNY): income +{100 + costs:.0f}, costs +{costs:.0f}."
+def test_a_long_page_drops_its_spare_rows(monkeypatch):
+    run = make_run(OPTIONS, PAYS, months=12)
+    monkeypatch.setattr("journeysim.report.html.first_page._PAGE_LINES", 0)
+    labels = {row[1] for row in build_first_page(run).table.rows}
+    assert (
+        {"mean wait, min", "3-year NPV, CNY"} <= labels < {row.label for row in build_short_answer(run).rows}
     )
 
 
@@ -223,10 +222,7 @@ def test_free_option_that_gains_customers_and_loses_money_is_explained(changes, 
     changes = changes | {"worth_3_years": (-58_000.0, 10.0), "customers_end": (65.0, 1.0)}
     run = make_run("  Today: {}\n  Open: {}\n", {"Open": changes}, months=12)
     (row,) = build_first_page(run).options
-    assert (
-        row.explanation
-        == f"Customers in month 12: +65. Over 3 years (thousand CNY): income −58, costs 0. {reason}"
-    )
+    assert row.explanation == reason
 
 
 def test_contact_reduction_is_ranked_by_contacts_per_case():
@@ -331,7 +327,9 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, mo
     names = [
         f"{number} 很长的方案名称 that goes on and on until no more letters are let in" for number in range(9)
     ]
-    options = "  Today: {}\n" + "".join(f"  {name}: {{}}\n" for name in names)
+    options = "  Today: {}\n" + "".join(
+        f"  {name}: {{set: {{queues.line.capacity: 99}}}}\n" for name in names
+    )
     changes = {
         name: {"worth_3_years": (1e5 * number, 2e4), LATE: (0.1, 0.0)}
         for number, name in enumerate(names, start=1)
@@ -344,9 +342,9 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, mo
     first, second = (" ".join(sheet.extract_text().split()) for sheet in pypdf.PdfReader(printed).pages[:2])
     assert "Recommended" in first
     assert "More changes on the next pages: 6." in first
-    # The page ends with the money of each option shown.
-    assert first.count("Over 3 years (") == 3
-    assert "Over 3 years (" not in second
+    # The page ends with the change of each option shown.
+    assert first.count("set to 99") == 3
+    assert "What each option changes" not in second
     assert "Appendix" not in first
 
 
