@@ -19,7 +19,6 @@ from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim import run
 from journeysim.pages.server import PageServer
-from journeysim.teach.year_screen import round_count
 
 
 def page_data(html: str) -> Any:
@@ -73,7 +72,7 @@ options:
     assert "Rebuilt is not shown, because it adds or removes a part of the branch." in done.stderr
     (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
     alone = run(tmp_path / "scenario.yaml", jobs=1, steps=False).options[1]
-    gain = round_count(round(alone.versus_baseline["customers_end"].difference.difference, 1))
+    gain = round(alone.versus_baseline["customers_end"].difference.difference)
     assert lesson["year"]["gain"] == gain < 0
     assert lesson["year"]["text"] == f"2 months like this: about *{-gain}* fewer customers."
     assert lesson["year"]["replications"] == 20

@@ -186,7 +186,7 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
     """
     before, after = summarise_options(result.samples, [left, right], left, {})
     sides = [
-        {"customers": [round(month.mean, 1) for month in option.by_month()["customers"]]}
+        {"customers": [round(month.mean, 3) for month in option.by_month()["customers"]]}
         for option in (before, after)
     ]
     differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
@@ -204,11 +204,11 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
         changed=sides[1],
         means={name: round(before.metrics[name].mean, 1) for name in YEAR_METRICS},
         differences={
-            name: (round(difference.difference, 1), round(difference.low, 1), round(difference.high, 1))
+            name: (round(difference.difference, 3), round(difference.low, 1), round(difference.high, 1))
             for name, difference in differences.items()
         },
         reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
-        percentiles=[round(end, 1) for end in gains.percentiles] if has_range else [],
+        percentiles=[round(end, 3) for end in gains.percentiles] if has_range else [],
     )
 
 

@@ -42,10 +42,10 @@ def build_year_data(lesson: Lesson, year: YearProjection) -> dict[str, Any]:
         "before": before,
         # at each month's end: the left side's customers, and how many more the right side has
         "customers": [round(count) for count in left],
-        "gains": [round_count(changed - today) for today, changed in zip(left, right, strict=True)],
+        "gains": [round(changed - today) for today, changed in zip(left, right, strict=True)],
         # the final gain as the answer gives it (0 unless significant), and its 80% range if there is one
-        "gain": round_count(gain or 0),
-        "range": [round_count(end) for end in year.percentiles],
+        "gain": round(gain or 0),
+        "range": [round(end) for end in year.percentiles],
         "stories": _describe_stories(year),
         "changed_in": _list_changed_months(lesson),
         # percentage of churn due to one reason: as taught, and as simulated for today's branch
@@ -117,7 +117,7 @@ def fill_year_placeholders(text: str, year: YearProjection) -> str | None:
 
     def format_placeholder(match: re.Match[str]) -> str:
         number = numbers[match[1]] or 0
-        return f"*{format_ratio(number)}*" if match[1].startswith("ratio") else f"*{round_count(number):,}*"
+        return f"*{format_ratio(number)}*" if match[1].startswith("ratio") else f"*{round(number):,}*"
 
     return PLACEHOLDER.sub(format_placeholder, text)
 

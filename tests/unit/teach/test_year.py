@@ -77,10 +77,7 @@ def test_lessons_share_one_run_and_have_the_numbers_of_separate_runs(runs: list[
         assert year.percentiles == pytest.approx(np.quantile(gains, (0.1, 0.9), method="hazen"), abs=0.051)
         shown = build_year_data(lesson, year)
         assert shown["customers"][-1] == pytest.approx(today.metrics["customers_end"].mean, abs=0.6)
-        assert (
-            shown["text"]
-            == f"2 months like this: about *{-round_count(round(gain.difference, 1))}* fewer customers."
-        )
+        assert shown["text"] == f"2 months like this: about *{-round(gain.difference)}* fewer customers."
 
 
 @pytest.mark.slow

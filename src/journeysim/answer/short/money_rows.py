@@ -99,7 +99,7 @@ def _build_npv_rows(ranking: Ranking) -> Iterator[AnswerRow]:
             means[name] = Cell(text, npv.mean, "better" if npv.mean > 0 else "worse" if npv.mean else "")
         else:
             means[name] = Cell(text + UNCERTAIN_MARK, npv.mean, "uncertain")
-        ranges[name] = Cell(_format_range(npv))
+        ranges[name] = Cell(format_npv_range(npv))
         if account.break_even_month and gains.pays_off:
             months[name] = Cell(str(account.break_even_month), account.break_even_month)
     yield from _build_money_row(ranking, NPV, _("3-year NPV{unit}"), means)
@@ -138,7 +138,8 @@ def _build_turning_rows(ranking: Ranking) -> Iterator[AnswerRow]:
         yield from _build_money_row(ranking, metric, label, cells)
 
 
-def _format_range(npv: Spread) -> str:
+def format_npv_range(npv: Spread) -> str:
+    """Format the range of a rounded NPV, such as "+80k to +230k"."""
     low, high = (format_amount(end, is_signed=True, scale=max(map(abs, npv))) for end in npv[1:])
     return _("{low} to {high}").format(low=low, high=high)
 

@@ -14,9 +14,9 @@ from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversa
 from journeysim.report.drawing.formats import (
     RESEARCH_TITLES,
     format_display_name,
-    format_duration,
     format_mean_count,
     format_share,
+    format_simulated_duration,
 )
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.rows import (
@@ -412,7 +412,12 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
         for value, format_value, text, ink in (
             (simulated.backlog, format_mean_count, _("backlog of {n}"), TextRole.STRONG),
             (simulated.overload_per_day, format_mean_count, _("overloaded: {n} more a day"), TextRole.WORSE),
-            (simulated.turnaround_days * MINUTES_PER_DAY, format_duration, _("takes {n}"), TextRole.STRONG),
+            (
+                simulated.turnaround_days * MINUTES_PER_DAY,
+                format_simulated_duration,
+                _("takes {n}"),
+                TextRole.STRONG,
+            ),
         )
         if not math.isnan(value)
     ]

@@ -19,7 +19,7 @@ from journeysim.report.drawing.content import (
     TouchpointCard,
 )
 from journeysim.report.drawing.emotion import build_emotion_lane
-from journeysim.report.drawing.formats import format_duration, format_mean_count
+from journeysim.report.drawing.formats import format_duration, format_mean_count, format_simulated_duration
 from journeysim.report.drawing.lanes import (
     LANE_FONT,
     SMALL_FONT,
@@ -259,7 +259,7 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
         yield lane(
             _("Wait"),
             note,
-            format_duration,
+            format_simulated_duration,
             content.scales.wait_min,
             lambda plan, run: (plan.acceptable_min, run.wait_mean_min, run.wait_p90_min),
         )

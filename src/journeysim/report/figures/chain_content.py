@@ -67,7 +67,7 @@ _PLAIN_HEADINGS = LINKS | {
     "money": gettext_noop("Profit uncertain"),
 }
 TURNS = {PAYBACK_YEAR: gettext_noop("Pays back late"), BEHIND_YEAR: gettext_noop("Falls behind later")}
-_MAX_ASKED = 4
+_MAX_ASKED = 3
 _NOT_SERVICE = frozenset({"market", "behaviour", "margin_per_year", "sales_factor"})
 
 

@@ -34,7 +34,7 @@ from journeysim.report.html.result_picture import ResultPicture, build_result_pi
 from journeysim.roster.tables import WallRoster, build_wall_roster
 from journeysim.utils.text_tables import DataTable, measure_display_width
 
-_PAGE_LINES = 42
+_PAGE_LINES = 41
 """The room that the picture leaves on a sheet of A4, in rows of the table."""
 _MAX_CHANGES = 3
 """Number of an option's changes that the first page describes."""

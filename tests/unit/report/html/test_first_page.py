@@ -193,7 +193,7 @@ def test_chinese_summary_names_each_option_once():
     page = render_report(make_run(OPTIONS, PAYS, months=12), "zh")
     summary = texts(page, ".//ul[@class='answers']/li")[0]
     assert summary.count("Fifth teller") == 1
-    assert texts(page, ".//ul[@class='answers']/li/strong")[0] == "Fifth teller"
+    assert texts(page, ".//ul[@class='answers']/li/strong")[0].startswith("Fifth teller（")
 
 
 def test_a_long_page_drops_its_spare_rows(monkeypatch):
