@@ -112,7 +112,7 @@ def test_generated_guesses_contain_the_answer_and_are_possible(right: int) -> No
 def test_lesson_keeps_its_own_texts_and_guesses() -> None:
     own = "year: '{difference:customers_end} gone.'\nyear_ask: How many?\nyear_guesses: [20, 300, 2000]"
     shown = build_year_data(in_market(own), make_year(-396))
-    assert (shown["ask"], shown["text"]) == ("How many?", "*400* gone.")
+    assert (shown["ask"], shown["text"]) == ("How many?", "*396* gone.")
     assert (shown["guesses"], shown["right"]) == ((20, 300, 2000), 2)
 
 

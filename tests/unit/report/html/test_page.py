@@ -349,8 +349,6 @@ def test_text_contrast_is_sufficient_in_every_theme() -> None:
     assert used <= {f"var(--{name})" for name in themes[0]} | {"#ffffff", "#545d68", "inherit", "none"}
 
 
-def test_caption_of_the_money_chart_gives_the_npv_with_the_terminal_value(reports: Reports) -> None:
-    caption = parsed(reports("market")[1]).find(".//section[@aria-labelledby='money']/figure/figcaption")
-    assert re.search(
-        r"lifetime value .+ “One more teller” has an NPV of .\d+ thousand CNY\.", text_of(caption)
-    )
+def test_the_money_chart_gives_the_answers_parts_of_the_npv(reports: Reports) -> None:
+    money = parsed(reports("market")[1]).find(".//section[@aria-labelledby='money']/figure")
+    assert re.search(r"from costs\s+−[\d,]+", text_of(money))
