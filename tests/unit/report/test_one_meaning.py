@@ -291,7 +291,7 @@ def permit_explorer(permits):
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_a_journey_of_days_has_the_answers_figures_everywhere(permits, permit_explorer, language, opened):
     with use_language(permits.scenario.spoken(language)):
-        rows = [row for row in build_short_answer(permits).rows if row.key.scope in ("all", "need")]
+        rows = [row for row in build_short_answer(permits.ask("days_to_success_mean")).rows if row.key.of_all]
         slide = build_slide(permits, compare=SOONER)
     cells = {row.key.metric: row.cells[SOONER].text.rstrip("?") for row in rows}
     money = [cells["worth_3_years"], cells["npv_range"]]

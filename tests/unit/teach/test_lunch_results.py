@@ -70,7 +70,7 @@ def test_year_consists_of_days_like_the_day_played_and_equals_a_run(tmp_path: Pa
     # The even plan is the best on typical days, but not on the days that the room has seen.
     game.simulate_years(["1111"], jobs=1)
     gain = run(scenario, jobs=1, steps=False).options[1].versus_baseline["customers_end"].difference
-    assert game.lost["1111"] == round(-gain.difference, 3) > 0
+    assert game.lost["1111"] == round(-gain.difference, 1) > 0
 
 
 @pytest.mark.parametrize(

@@ -155,7 +155,7 @@ def _draw_effect(board: Board, content: ChainContent, path: Path, columns: _Colu
     middle, width = (columns.effect + columns.part) / 2, columns.part - columns.effect - 0.1
     heading, tone = content.name_link(path.part, path.judgement)
     board.draw_banner(columns.effect, columns.part, y, heading, tone)
-    if path.part == FROM_OUTCOMES:
+    if path.part == FROM_OUTCOMES and path.part in content.parts:
         board.write(middle, y - 0.48, _("after the costs of their steps"), 14, width)
     if (gain := path.customers) is None:
         return

@@ -33,7 +33,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.short.answer import build_short_answer, rank_rows
-from journeysim.answer.short.cells import AnswerRow, Cell, format_amount, format_overall
+from journeysim.answer.short.cells import AnswerRow, Cell, format_amount, format_overall, format_row
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
 from journeysim.answer.short.ranking import Ranking
 from journeysim.language import LocalisedText, _, get_language, gettext_noop, join_sentences, use_language
@@ -194,13 +194,9 @@ def build_chain_content(run: Run) -> ChainContent:
     with use_language(run.scenario.spoken(get_language())), use_language(label_baseline()):
         ranking, answer = rank_rows(run), build_short_answer(run, "page")
         parts = judge_parts(ranking.card, ranking.result)
-        paths, wait = (*_trace_paths(ranking, parts),), format_overall(ranking, MEAN_WAIT)
-    drivers, subject = {path.driver.key for path in paths}, ranking.subject
-    service = [row for row in answer.rows if row.link in ("waiting", "journey") and row.key not in drivers]
-    times = [each for each in ranking.judged if each.figure.unit in ("minutes", "days")]
-    # The share of successes is an effect of the time that cases take, and has a path of its own.
-    causes = sorted((*ranking.quoted, *times), key=lambda each: each.key.metric == SUCCESS_RATE)
-    cause = next((row for each in causes for row in service if row.key == each.key), wait)
+        paths = (*_trace_paths(ranking, parts),)
+        drivers, subject = {path.driver.key for path in paths}, ranking.subject
+        cause = _choose_cause(ranking, drivers)
     asked = [row for row in answer.rows if row.is_asked and row.key not in {cause.key, *drivers}]
     asked.sort(key=lambda row: row.cells[subject].text not in answer.verdict[0])
     proposals = {each.name for each in ranking.card.proposals}
@@ -220,6 +216,22 @@ def build_chain_content(run: Run) -> ChainContent:
     )
 
 
+def _choose_cause(ranking: Ranking, drivers: set[MetricKey]) -> AnswerRow:
+    """Return the change in service that the verdict quotes, or else a time that changes in its direction."""
+    subject, times = (
+        ranking.subject,
+        (each for each in ranking.judged if each.figure.unit in ("minutes", "days")),
+    )
+    causes = [
+        row
+        for row in (*ranking.quoted, *times)
+        if row.figure.link in ("waiting", "journey") and row.key not in drivers
+        if row.judge(subject) == ranking.quoted[0].judge(subject)
+    ]
+    causes.sort(key=lambda row: row.key.metric == SUCCESS_RATE)  # which follows from the time that cases take
+    return format_row(ranking, causes[0]) if causes else format_overall(ranking, MEAN_WAIT)
+
+
 def _trace_paths(ranking: Ranking, parts: Mapping[str, Cell]) -> Iterator[Path]:
     """Yield the paths to the customers kept and won, and to the business served or else to the outcomes."""
     card, gains = ranking.card, split_customers(ranking.card, ranking.result)
@@ -234,7 +246,8 @@ def _trace_paths(ranking: Ranking, parts: Mapping[str, Cell]) -> Iterator[Path]:
             format_overall(ranking, metric), part, _judge(gain.number * gain.is_clear if gain else 0), gain
         )
     served, outcomes = (parts.get(each, Cell(value=0.0)) for each in (FROM_SERVED, FROM_OUTCOMES))
-    if abs(outcomes.value) > abs(served.value) or (card.has_outcome_values and not parts):
+    changes_successes = any(row.judge(ranking.subject) for row in ranking.get_overall(SUCCESSES))
+    if abs(outcomes.value) > abs(served.value) or (changes_successes and not served.value):
         yield Path(format_overall(ranking, SUCCESSES), FROM_OUTCOMES, outcomes.judgement)
     else:
         yield Path(format_overall(ranking, UNSERVED), FROM_SERVED, served.judgement)
