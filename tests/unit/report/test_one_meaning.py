@@ -285,6 +285,7 @@ def permits():
 @pytest.fixture(scope="module")
 def permit_explorer(permits):
     with explore(permits.scenario) as explorer:
+        explorer.evaluate(option=SOONER)
         yield explorer
 
 

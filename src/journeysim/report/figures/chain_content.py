@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from journeysim.answer import CUSTOMERS, NPV, Run
+from journeysim.answer import CUSTOMERS, NPV, MetricKey, Run
 from journeysim.answer.decision.records import Verdict
 from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
@@ -134,7 +134,15 @@ class ChainContent:
     def describe(self) -> str:
         """Return the picture's figures as its alternative text."""
         names = " → ".join(map(format_option_name, (self.baseline, self.option)))
-        rows = (self.cause, *(path.driver for path in self.paths), RETENTION, KEPT, WON, NPV, *self.parts)
+        rows: tuple[AnswerRow | str, ...] = (
+            self.cause,
+            *(path.driver for path in self.paths),
+            RETENTION,
+            KEPT,
+            WON,
+            NPV,
+            *self.parts,
+        )
         title = _("{subject}: {text}").format(subject=_("From waits to retention"), text=names)
         return _("; ").join(filter(None, (title, *map(self.describe_row, rows))))
 

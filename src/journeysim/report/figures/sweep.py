@@ -131,7 +131,14 @@ def _draw_panel(
             else {"color": OPTION_COLOUR}
         )
         at, gap = np.nan_to_num(y[point], nan=_CEILING), 0.33 + 0.1 * cells[point].text.count("\n")
-        labels.append((x[point], (at + gap, at - gap)[:: -1 if at < zero else 1], cells[point].text, style))
+        # Beside another line, a label must stand on the side of its own point.
+        near = [y[each] - at for each in x if x[each] == x[point] and abs(y[each] - at) < 2 * gap]
+        sides = [
+            side
+            for side in ((-gap, gap) if at < zero else (gap, -gap))
+            if all(side * each <= 0 for each in near)
+        ]
+        labels.append((x[point], [at + side for side in sides], cells[point].text, style))
     ticks = {x[each]: each.tick for each in order}
     labels += [
         (at, (_FLOOR - 0.58, _FLOOR - 0.83)[: 1 + (len(ticks) < 7)], text, {}) for at, text in ticks.items()
