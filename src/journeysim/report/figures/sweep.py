@@ -90,7 +90,7 @@ def _place_points(points: Sequence[Point], left: float, right: float) -> dict[Po
     """Return the position of each point. Those outside the grid stand to its left."""
     apart = [*dict.fromkeys(each.line for each in points if each.place is None)]
     places = sorted({each.place for each in points if each.place is not None})
-    step = (right - left) / (len(apart) + 3)
+    step = (right - left) / (len(apart) + min(len(places), 3))
     return {
         each: left + step * apart.index(each.line)
         if each.place is None
