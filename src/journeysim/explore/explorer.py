@@ -177,8 +177,8 @@ class Explorer:
             "has_percentiles": self.scenario.replications >= MIN_SAMPLES_FOR_PERCENTILES,
             "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
             "has_outcomes": has_outcomes(journey),
-            "takes_days": cases is not None
-            and (cases.overload_per_day is not None or (cases.days or 0) >= 1),
+            # The days are unknown if a team is overloaded, or if no case succeeds within the preview.
+            "takes_days": cases is not None and (cases.days is None or cases.days >= 1),
             "model": baseline.model,
             "models": [] if market is None else list(MODELS),
             "options": [each.name for each in baseline.own_options],
