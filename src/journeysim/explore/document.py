@@ -15,6 +15,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.pages.assembly import assemble_page
+from journeysim.scenario import DEFAULT_OPTION_NAME
 from journeysim.word_of_mouth_models import MODELS
 
 if TYPE_CHECKING:
@@ -69,6 +70,7 @@ def _translate_header(header: Mapping[str, Any], journey: Journey) -> dict[str, 
         "names": {
             name: translate_name(name).replace("_", " ") for name in (*journey.staff, *journey.touchpoints)
         },
+        "baseline": "" if (name := translate_name(DEFAULT_OPTION_NAME)) == DEFAULT_OPTION_NAME else name,
         "options": [*map(translate_name, header["options"])],
         "models": {name: _(entry.menu_label) for name, entry in MODELS.items()},
         # The currency follows an amount directly, so it includes any space.

@@ -83,7 +83,7 @@ class Explorer:
     customers : our number of customers. By default, this is the number in the scenario's market, or else an
         estimate from the visits. A map that cannot have a market gives only the figures for the branch.
     model : the word-of-mouth model, such as ``threshold``. By default, the scenario's model is used.
-    replications : the number of replications; by default 16, or 30 without a market.
+    replications : the number of replications; by default the scenario's, or else as in `run`.
     jobs : the maximum number of worker processes, by default 2. With 1, the work stays in this process.
 
     Raises
@@ -177,8 +177,8 @@ class Explorer:
             "has_percentiles": self.scenario.replications >= MIN_SAMPLES_FOR_PERCENTILES,
             "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
             "has_outcomes": has_outcomes(journey),
-            "takes_days": cases is not None
-            and (cases.overload_per_day is not None or (cases.days or 0) >= 1),
+            # The days are unknown if a team is overloaded, or if no case succeeds within the preview.
+            "takes_days": cases is not None and (cases.days is None or cases.days >= 1),
             "model": baseline.model,
             "models": [] if market is None else list(MODELS),
             "options": [each.name for each in baseline.own_options],
