@@ -171,7 +171,7 @@ def test_unpriced_options_and_events_are_not_the_cheapest():
 
 
 def test_a_rule_for_one_segment_shows_the_other():
-    changes = "queues.line.discipline: priority, segments.islanders.priority: 1"
+    changes = "queues.line.discipline: priority, segments.islanders.priority: 0"
     table = read_table(simulate(FERRY + f"options: {{Today: {{}}, First: {{set: {{{changes}}}}}}}"))
     assert {f'mean wait among "{name}", min' for name in ("islanders", "tourists")} <= {*table}
 

@@ -279,9 +279,14 @@ class Ranking:
         needed += self.get_overall(MEAN_WAIT, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH)
         rows = [*{row.key: row for row in (*needed, *self._list_fixed_rows())}.values()]
         staff = [row for row in self.ranked if row.figure.link == "staff"]
+        days = [
+            row
+            for row in self.get_overall(DAYS_TO_SUCCESS)
+            if abs(row.get_relative_change(self.subject)) > _LARGE
+        ]
         # A measure gets one part in each direction, so that work which moves shows both of its ends.
         shown = {self._get_story(row) for row in rows if not row.key.of_all}
-        for row in (*staff[:1], *self.worse_off[:1], *self._list_targets(), *self.ranked):
+        for row in (*staff[:1], *self.worse_off[:1], *self._list_targets(), *days, *self.ranked):
             is_misleading = row.key.metric == SUCCESS_RATE and row.mixed
             is_told = any(_look_alike(row, each) for each in rows) or (
                 not row.key.of_all and self._get_story(row) in shown

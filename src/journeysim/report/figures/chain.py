@@ -8,7 +8,7 @@ from matplotlib.figure import Figure
 
 from journeysim.answer import NPV, format_signed
 from journeysim.answer.estimates.comparison import RETENTION
-from journeysim.answer.estimates.gain_sources import FROM_COSTS, FROM_KEPT, FROM_OUTCOMES
+from journeysim.answer.estimates.gain_sources import FROM_COSTS, FROM_KEPT
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.short.money_rows import BEHIND_YEAR, NPV_RANGE, PAYBACK_YEAR
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
@@ -155,8 +155,6 @@ def _draw_effect(board: Board, content: ChainContent, path: Path, columns: _Colu
     middle, width = (columns.effect + columns.part) / 2, columns.part - columns.effect - 0.1
     heading, tone = content.name_link(path.part, path.judgement)
     board.draw_banner(columns.effect, columns.part, y, heading, tone)
-    if path.part == FROM_OUTCOMES and path.part in content.parts:
-        board.write(middle, y - 0.48, _("after the costs of their steps"), 14, width)
     if (gain := path.customers) is None:
         return
     number = format_signed(gain.number) + UNCERTAIN_MARK * bool(gain.number and not gain.is_clear)
