@@ -47,7 +47,9 @@ from journeysim.journey.yaml.editor import (
     parse_entries,
 )
 
-_ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "service_time", "wrap_up"})
+_ATOMIC_KEYS = frozenset(
+    {"hours", "per_hour", "service", "service_time", "wrap_up", *StaffGroup.list_keys("roster")}
+)
 """Mappings whose keys must be merged as a unit, such as the days of a week or a distribution's parameters."""
 _WAGE_KEY = "cost_per_hour"
 """The wage key of a staff group, which never comes from the records."""

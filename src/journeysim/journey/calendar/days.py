@@ -24,6 +24,7 @@ from pydantic import (
     WithJsonSchema,
 )
 
+from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.public_holidays import is_public_holiday, is_working_day, is_working_weekend
 from journeysim.journey.yaml.scalars import (
     MAX_NAME_LENGTH,
@@ -706,6 +707,14 @@ class Hours(StrictModel):
 
 
 def _expand_every_day(value: object) -> object:
+    parts = (
+        re.findall(r"(\D+?)[\s:：,，]*(\d.*?)(?:[,;，；]\s*(?=[^\d\s])|$)", value)
+        if isinstance(value, str)
+        else []
+    )
+    by_day = {", ".join(parse_day_terms(days)): normalise_spans(times) for days, times in parts}
+    if by_day and all(by_day.values()) and all(map(is_weekday_term, ", ".join(by_day).split(", "))):
+        raise make_value_error(_SPAN_REQUIRED_MESSAGE, lazy_format("write {}", format_inline_value(by_day)))
     return {"every day": value} if isinstance(value, str) else value
 
 

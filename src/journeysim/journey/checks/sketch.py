@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from journeysim.errors import Problem, find_closest_name
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import SHORT_EXAMPLES, MapChecker, make_problem
+from journeysim.journey.schema.problems import NAME_SEPARATOR, SHORT_EXAMPLES, MapChecker, make_problem
 from journeysim.journey.yaml.reader import get_nested
 from journeysim.language import (
     _,
@@ -110,12 +110,17 @@ def check_short_forms(checker: MapChecker) -> None:
                 if n.lower() == group.lower() or _NUMBERING.sub("", n.lower()) != stem
             ]
             seen.append(group)
-            if (close := find_closest_name(group, others, cutoff=0.8)) is None:
+            meant = NAME_SEPARATOR.split(group)
+            if {*meant} <= {*others}:
+                close = f"[{', '.join(meant)}]"
+            elif close := find_closest_name(group, others, cutoff=0.8) or "":
+                meant = [close]
+            else:
                 continue
             hint = lazy_format(
                 "did you mean {}? If not, {}", close, lazy_format("add {}: 1 under staff", group)
             )
-            if close in written and get_nested(data, ("staff", close, "serves")) is None:
+            if any(each in written and get_nested(data, ("staff", each, "serves")) is None for each in meant):
                 checker.error((*loc, "served_by"), "unknown staff group", group, hint)
             else:
                 checker.warn(

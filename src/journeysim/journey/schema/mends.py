@@ -184,7 +184,11 @@ class UnknownKey:
         """Yield each place where the key, a synonym of it, or an entry of its name can stand."""
         here, root = (*self.place, *self.outer), with_nested({}, self.place, self.document.data)
         paths = _list_scenario_paths() if self.model.__name__ in _PLACES else {}
+        choice = find_model(self.model, self.outer[:-1])
+        families = get_model_fields(choice if choice and choice.__name__ in _CHOICES else None)
         for number, (pattern, field) in enumerate(paths.items()):
+            if families.keys() & pattern[-2:-1]:
+                continue  # another family's parameter is of no use to this one
             if len(pattern) < 3 and self._is_entry(field, get_entries(root, *pattern)):
                 yield _Home(False, True, (1,), number, (*pattern, self.name))
             if not means(self.name, str(pattern[-1])) or not self._is_free(
@@ -196,7 +200,9 @@ class UnknownKey:
             is_plausible = suits or self.is_change or type(self.value) in map(type, field.examples or ())
             if is_sure or (is_plausible and path[-1] == self.name):
                 shared = sum(here[:depth] == path[:depth] for depth in range(1, len(path)))
-                remoteness = -shared, -len({*here} & {*path}), not has_parent, len(path)
+                known = get_type_fields(field.annotation)
+                strangers = len(get_entries(self.value).keys() - known) if known else 0
+                remoteness = -shared, strangers, -len({*here} & {*path}), not has_parent, len(path)
                 yield _Home(not is_sure, path[-1] != self.name, remoteness, number, path)
 
     def _is_free(self, path: Loc) -> bool:
@@ -243,9 +249,13 @@ class UnknownKey:
             path[0] == "journey" and not self.place and not get_entries(self.document.data, "journey")
         )
         if path[1:] and (is_in_file or (path[0] == "behaviour" and self.place != ("behaviour",))):
+            # A whole section would replace the preset's, whose other keys would then be missing.
+            inner = get_entries(self.value) if path[:-1] == ("behaviour",) else {}
+            entries = ", ".join(_format_entry(f"{change}.{key}", each) for key, each in inner.items())
             return Mend(
                 lazy_format(
-                    "move it under set at the top of the scenario, as {}", _format_entry(change, self.value)
+                    "move it under set at the top of the scenario, as {}",
+                    entries or _format_entry(change, self.value),
                 )
             )
         if path[: len(self.place)] != self.place:
@@ -289,8 +299,14 @@ def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any]
     """Return the valid form of a choice such as ``{type: uniform, min: 1, max: 3}`` or ``uniform(1, 3)``."""
     if model is None or model.__name__ not in _CHOICES:
         return None
-    if call := re.fullmatch(r"([a-zA-Z_]+) *(?:\((.*)\))?", re.sub("(.+)±(.+)", r"gamma(\1,\2)", str(value))):
-        arguments = (re.split(" *[=:] *", each.strip()) for each in (call[2] or "").split(",") if each)
+    if call := re.fullmatch(
+        r"([a-zA-Z_]+)(?:[ ,(]+(.*?)\)?)?", re.sub("(.+)±(.+)", r"gamma(\1,\2)", str(value))
+    ):
+        arguments = (
+            re.split(" *[=:] *|(?<=[a-z]{2}) +(?=[0-9])", each.strip())
+            for each in (call[2] or "").split(",")
+            if each
+        )
         value = {"type": call[1]} | {
             each[0] if each[1:] else str(n): each[-1] for n, each in enumerate(arguments)
         }

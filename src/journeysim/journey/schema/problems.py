@@ -36,9 +36,10 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
-from journeysim.language import gettext_noop, lazy_format
+from journeysim.language import gettext_noop, join_messages, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
+NAME_SEPARATOR = re.compile(r"\s*[,;，、；]\s*")
 
 
 UNKNOWN_KEY = gettext_noop("unknown key")
@@ -85,9 +86,15 @@ def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Docum
 
 
 def sort_problems(problems: Iterable[Problem]) -> list[Problem]:
-    """Sort problems by source position and remove duplicates, keeping the original order for ties."""
+    """Sort problems by source position and remove duplicates, keeping the original order for ties.
+
+    A missing key counts as a duplicate of the problem whose hint moves a key there.
+    """
+    unique = dict.fromkeys(problems)
+    moves = (re.match(r"move it to (?:journey\.)?(?:(\S+)\.)?(\w+)", each.hint) for each in unique)
+    filled = {(move[1] or "", f"the key {move[2]} is missing") for move in moves if move}
     return sorted(
-        dict.fromkeys(problems),
+        (each for each in unique if (each.path, each.problem) not in filled),
         key=lambda problem: (problem.file, problem.line, problem.column, problem.path),
     )
 
@@ -172,7 +179,7 @@ class MapChecker:
         names = [*self.list_names(section), *also]
         if name not in names and (section,) not in self.invalid_locs:
             hint = suggest_name(LEAVE if LEAVE in also and name.lower() in EXIT_WORDS else name, names)
-            several = re.split(r"\s*[,;，、；]\s*", name)
+            several = NAME_SEPARATOR.split(name)
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
@@ -185,8 +192,10 @@ class MapChecker:
                     hint = lazy_format("did you mean {}? If not, {}", closest_name, hint)
             self.error(loc, _UNKNOWN_NAME_MESSAGES[section], preview_value(name), hint, key=key)
 
-    def check_sum_is_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
-        """Record an error if the given shares do not sum to 1."""
+    def check_sum_is_one(
+        self, loc: Loc, parts: Iterable[float], shares: str, *, can_leave: bool = False
+    ) -> None:
+        """Record an error if shares do not sum to 1. With ``can_leave``, ``leave`` could take the rest."""
         total = math.fsum(parts)
         if abs(total - 1) > SHARES_TOLERANCE:
             gap = f"{abs(1 - total):.6g}"
@@ -195,6 +204,8 @@ class MapChecker:
                 if total < 1
                 else lazy_format("the total is {} too high, so adjust another share as well", gap)
             )
+            if can_leave and total < 1:
+                hint = lazy_format("if the others leave, add leave: {:.6g}%", 100 * (1 - total))
             self.error(
                 loc,
                 lazy_format("{} must sum to 1", lazy_format(shares)),
@@ -329,9 +340,7 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
     if isinstance(value, str) and (nested := nest_parameters(value, find_model(model, loc))):
         hint = lazy_format("write {}", format_inline_value(nested))
     if kind == "dict_type" and isinstance(value, list):
-        hint = "remove the - before each name"
-        if value and (name := get_nested(value, (0, "name"))):
-            hint = lazy_format("replace {} with {}", f"- name: {name}", f"{name}:")
+        hint = build_list_hint(value)
     if loc == ("day_types",) and isinstance(value, int):  # under its former name
         hint = lazy_format("move it to {} in the scenario", "days")
     fields = [*get_model_fields(find_model(model, loc)).items()]
@@ -342,6 +351,24 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
     if kind == "tuple_type" and isinstance(value, str):
         hint = lazy_format("write [{}]", value)
     return hint
+
+
+def build_list_hint(items: list[Any]) -> str:
+    """Return the hint for a list in place of named entries, for an item with settings and one without."""
+    names: dict[str, Any] = {}
+    for item in items:
+        if key := find_name_key(item):
+            names.setdefault(":" if len(item) > 1 else ": {}", (key, item[key]))
+    edits = [
+        lazy_format("replace {} with {}", f"- {key}: {name}", f"{name}{end}")
+        for end, (key, name) in names.items()
+    ]
+    return join_messages(edits) if edits else "remove the - before each name"
+
+
+def find_name_key(item: Any) -> str | None:
+    """Return the key under which an item of a list gives its name, if it does."""
+    return next((key for key in ("id", "name", "名称") if isinstance(get_nested(item, (key,)), str)), None)
 
 
 def _get_hint(context: dict[str, Any]) -> str:

@@ -101,6 +101,22 @@ def test_following_the_hint_for_a_misplaced_key_mends_the_map(place):
         ("touchpoints:", "steps:", "did you mean touchpoints?"),
         ("    counter: {s", "  counter: {s", "move it to touchpoints.counter"),
         ("scenario: S\n", "", "add the line scenario:"),
+        ("3 min}", "exponential 3 min}", "write {exponential: {mean: 3 min}}"),
+        ("3 min}", '"normal, mean 3 min, sd 1 min"}', "write {normal: {mean: 3 min, sd: 1 min}}"),
+        ("3 min}", "{exponential: {mean: 3 min, sd: 1 min}}}", "known: mean"),
+        ("next: counter", "next: {counter: 30%}", "add leave: 70%"),
+        ("count: 2", "count: 2, salary: 30000", "divide it by the hours"),
+        ("Quay", "Quay\n  hours: Mon-Fri 9am-5pm, Sat 9-12", "{mon-fri: 09:00-17:00, sat: 09:00-12:00}"),
+        ("Quay", "Quay\n  hours: 周一至周五9:00-17:00", "write {mon-fri: 09:00-17:00}"),
+        ("900}", "900}\nword_of_mouth: {model: threshold}", "move it to market.word_of_mouth"),
+        ("900}", "900}\nword_of_mouth: {told_bad: 5}", "as behaviour.word_of_mouth.told_bad: 5"),
+        ("\nmarket: {customers: 900}", "customers: 900\nmarket: {months: 6}", "move it to market.customers"),
+        ("options:", "scenarios:", "did you mean options?"),
+        (
+            "{A: {}, B: {touchpoints.counter.cost: 3}}",
+            "[{name: A}, {name: B, patience: 3 min}]",
+            "with A: {}",
+        ),
         ("900", "900, years: 3", "months: 36"),
         ("900", "900, discount_rate: 4%", "behaviour.money.discount_rate: 4%"),
         ("900", "900, network: {kind: scale_free, degree: 8}", "network: {scale_free: {ties: 8}}"),
@@ -116,3 +132,26 @@ def test_a_natural_mistake_gives_one_true_hint(old, new, hint):
         parse_scenario(text.replace(old, new))
     (problem,) = error.value.problems
     assert hint in problem.hint
+
+
+@pytest.mark.parametrize(("item", "indent"), [("name: desk", 4), ("名称: desk", 4), ("desk:", 6)])
+def test_the_mistakes_within_a_list_of_entries_are_reported_with_it(item, indent):
+    keys = "".join(f"\n{' ' * indent}{key}" for key in ("served_by: clerks", "fails: 1%", "duration: 2 min"))
+    with pytest.raises(InputError) as error:
+        parse_scenario(f"journey: Q\narrivals: 4 per hour\nstaff: [clerks: 2]\nsteps:\n  - {item}{keys}")
+    assert [each.line for each in error.value.problems] == [3, 4, 4, 8]
+    assert error.value.problems[-1].hint == "did you mean service_time?"
+
+
+def test_a_key_of_the_map_in_the_market_is_not_also_missing():
+    market = {"customers": 900, "arrivals": "4 per hour"}
+    (problem,) = list_problems(
+        {"scenario": "S", "journey": with_nested(MAP, ("arrivals",), None), "market": market}
+    )
+    assert problem.hint == "move it to journey.arrivals in the scenario"
+
+
+def test_several_staff_groups_need_brackets():
+    data = with_nested(MAP, ("touchpoints", "counter", "served_by"), "clerks、柜员")
+    (problem,) = list_problems(with_nested(data, ("staff", "柜员"), 1))
+    assert problem.hint.startswith("did you mean [clerks, 柜员]?")
