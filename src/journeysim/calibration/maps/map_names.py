@@ -189,7 +189,7 @@ def iter_scalars(data: Any) -> Iterator[str]:
 
 def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
     """Return the queues that a staff group in a journey map serves, including those it only helps with."""
-    lines = group.get("serves", ())
+    lines = get_entries(group).get("serves", ())
     entries = [lines] if isinstance(lines, str | Mapping) else lines
     return [queue for entry in entries for queue in (entry if isinstance(entry, Mapping) else [entry])]
 

@@ -46,6 +46,7 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     parse_entries,
 )
+from journeysim.journey.yaml.scalars import parse_percentage
 
 _ATOMIC_KEYS = frozenset(
     {"hours", "per_hour", "service", "service_time", "wrap_up", *StaffGroup.list_keys("roster")}
@@ -214,7 +215,9 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
     if not missing:
         return entries
     restored = {
-        section: replace(own, entries={**own.entries, **missing.get(section, {})})
+        section: replace(own, value="", entries={**own.entries, **missing[section]})
+        if section in missing
+        else own
         for section, own in entries.items()
     }
     return _restore_referenced(restored, edited)
@@ -434,7 +437,7 @@ def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str])
     new_shares = {key: dict[str, float]() for key in free}
     for segment in segments or [""]:
         current = {
-            key: float(share.get(segment, 0) if isinstance(share, dict) else share)
+            key: float(parse_percentage(share.get(segment, 0) if isinstance(share, dict) else share))
             for key, share in shares.items()
         }
         total, remaining = (
@@ -500,7 +503,12 @@ def _merge_entry(
         if base and path[-1] == "by_need":
             base, fitted = _align_other_key(edited, base), _align_other_key(edited, fitted)
         entries = _merge_mapping(base or MapEntry(), edited, fitted, path, merge)
-        return replace(edited, entries=entries, **_merge_comments(base, edited, fitted))
+        return replace(
+            edited,
+            value=edited.value if entries else "{}",
+            entries=entries,
+            **_merge_comments(base, edited, fitted),
+        )
     return replace(
         _choose_version(base, edited, fitted, path, merge), **_merge_comments(base, edited, fitted)
     )

@@ -19,6 +19,7 @@ from journeysim.journey.yaml.editor import (
     make_entry,
     node_to_data,
 )
+from journeysim.journey.yaml.reader import get_entries
 from journeysim.language import _
 
 
@@ -136,4 +137,7 @@ def list_newly_hurried_touchpoints(edited: MapEntry, merged: MapEntry) -> list[s
         if "speeds_up" in group and "speeds_up" not in former_staff.get(name, {})
         for queue in get_served_lines(group)
     }
-    return [name for name, step in merged.data.get("touchpoints", {}).items() if step.get("queue") in queues]
+    lines = {
+        name: get_entries(step).get("queue") for name, step in merged.data.get("touchpoints", {}).items()
+    }
+    return [name for name, line in lines.items() if (name if isinstance(line, dict) else line) in queues]

@@ -57,6 +57,9 @@ def test_unedited_map_is_replaced_by_the_new_fit():
             ["staff.Cash.cost_per_hour"],
         ),
         ("    serves: [Cash line]\n", "    # ours since May\n    serves: [Cash line]\n", []),
+        ("    service_time:\n", "    queue: {capacity: 9}\n    service_time:\n", ["touchpoints.Cash.queue"]),
+        ("staff:\n", "staff:\n  Host: 1\n", ["staff.Host"]),
+        ("touchpoints:\n", "touchpoints:\n  Door: Walks in\n", ["touchpoints.Door"]),
         ("# measured\n", "# measured, says Ann\n", []),
         ("      - {to: Advice}    # 12 customers\n", "      - to: Cash\n", ["touchpoints.Cash.next"]),
     ],
@@ -65,6 +68,22 @@ def test_manual_edits_are_preserved_in_place(old, new, kept):
     again = merge_map(WRITTEN, WRITTEN.replace(old, new), RECORDED)
     assert again.text == RECORDED.replace(old.replace("12 c", "25 c"), new)
     assert (again.kept, again.apart) == (kept, [])
+
+
+def test_a_section_that_loses_its_last_entry_stays_a_mapping():
+    texts = (
+        f"{WRITTEN}queues:\n" + "".join(f"  {name}: {{}}\n" for name in names) for names in ("ab", "b", "a")
+    )
+    assert parse_document(merge_map(*texts).text, "").data["queues"] == {}
+
+
+def test_an_edited_share_can_be_a_percentage():
+    shares = ((0.6, 0.4), ("60%", 0.4), (0.7, 0.3))
+    texts = (f"{WRITTEN}segments:\n  a:\n    share: {a}\n  b:\n    share: {b}\n" for a, b in shares)
+    assert parse_document(merge_map(*texts).text, "").data["segments"] == {
+        "a": {"share": "60%"},
+        "b": {"share": 0.4},
+    }
 
 
 def test_trust_level_is_updated_even_if_edited():
