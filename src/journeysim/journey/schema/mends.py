@@ -299,18 +299,10 @@ def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any]
     """Return the valid form of a choice such as ``{type: uniform, min: 1, max: 3}`` or ``uniform(1, 3)``."""
     if model is None or model.__name__ not in _CHOICES:
         return None
-    if call := re.fullmatch(
-        r"([a-zA-Z_]+)(?:[ ,(]+(.*?)\)?)?", re.sub("(.+)±(.+)", r"gamma(\1,\2)", str(value))
-    ):
-        arguments = (
-            re.split(" *[=:] *|(?<=[a-z]{2}) +(?=[0-9])", each.strip())
-            for each in (call[2] or "").split(",")
-            if each
-        )
-        value = {"type": call[1]} | {
-            each[0] if each[1:] else str(n): each[-1] for n, each in enumerate(arguments)
-        }
-    entries, families = dict(get_entries(value)), [*_CHOICES[model.__name__], *model.model_fields]
+    entries, families = (
+        _parse_call(str(value)) or dict(get_entries(value)),
+        [*_CHOICES[model.__name__], *model.model_fields],
+    )
     for key in entries.keys() & {"distribution", "dist", "type", "kind", "model", "分布"}:
         families = [find_closest_name(str(entries.pop(key)), model.model_fields) or ""]
     for family in () if any(map(get_entries, entries.values())) else families:
@@ -332,6 +324,16 @@ def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any]
                 | {key: normalise_duration(each) if is_duration[key] else each for key, each in meant.items()}
             }
     return None
+
+
+def _parse_call(text: str) -> dict[str, Any]:
+    """Return the type and arguments of a text such as ``uniform(1, 3)`` or ``exponential 5 min``, if any."""
+    call = re.fullmatch(r"([a-zA-Z_]+)(?:[ ,(]+(.*?)\)?)?", re.sub("(.+)±(.+)", r"gamma(\1,\2)", text))
+    if not call:
+        return {}
+    separator = " *[=:] *|(?<=[a-z]{2}) +(?=[0-9])"
+    arguments = (re.split(separator, each.strip()) for each in (call[2] or "").split(",") if each)
+    return {"type": call[1]} | {each[0] if each[1:] else str(n): each[-1] for n, each in enumerate(arguments)}
 
 
 @cache
