@@ -363,7 +363,7 @@ def build_list_hint(items: list[Any]) -> str:
         lazy_format("replace {} with {}", f"- {key}: {name}", f"{name}{end}")
         for end, (key, name) in names.items()
     ]
-    return join_messages(edits) if edits else "remove the - before each name"
+    return join_messages(edits) if edits else lazy_format("remove the - before each name")
 
 
 def find_name_key(item: Any) -> str | None:
