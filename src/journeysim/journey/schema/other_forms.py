@@ -66,6 +66,7 @@ ARRIVAL_RATE = (
 DAILY = re.compile("day$|天")
 OWN_QUEUE = "own queue"
 """The kind of `Implied` value that replaces a mapping under a step's ``queue``."""
+_SECTIONS = ("staff", "touchpoints", "queues", "segments", "needs")
 _STAND_IN = "?"
 """Takes the place of a number that could not be translated, so that validation fails there."""
 
@@ -251,6 +252,11 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
     return parts
 
 
+def _find_first_path(value: Any) -> str:
+    """Return the path to the first value within nested mappings, with a dot before each key."""
+    return next((f".{key}{_find_first_path(inner)}" for key, inner in get_entries(value).items()), "")
+
+
 def gather_changes(scenario: Document, problems: list[Problem]) -> Document:
     """Return a scenario in which the changes written directly in an option or variant are under ``set``."""
     gathered = scenario
@@ -264,6 +270,12 @@ def gather_changes(scenario: Document, problems: list[Problem]) -> Document:
             if path in others:
                 hint = "keep only one of the changes"
                 problems.append(make_problem(scenario, (*loc, path), "duplicate key", hint=hint, key=True))
+            elif path in _SECTIONS and (inner := _find_first_path(changes[path])):
+                problem = "this would replace the whole section, and lose what it leaves out"
+                hint = lazy_format(
+                    "write a path for each change, such as {}, or put it under set", path + inner
+                )
+                problems.append(make_problem(scenario, (*loc, path), problem, hint=hint, key=True))
         own = {key: value for key, value in entry.items() if key not in changes}
         gathered = replace(gathered, data=with_nested(gathered.data, loc, own | {"set": changes | others}))
     return scenario if gathered is scenario else adopt_names(gathered, problems)

@@ -141,3 +141,9 @@ def test_reach_can_be_a_share_of_all_banks_customers(reach, people):
     )
     assert [each.market.scheduled_events[0].reach for each in parse_scenario(text).options] == [people, 100]
     Draft202012Validator(build_scenario_schema()).validate(read(text))
+
+
+def test_a_nested_change_does_not_silently_replace_its_section():
+    text = write_scenario("options: {Today: {}, Hire: {staff: {clerks: {count: +1}}}}")
+    with pytest.raises(InputError, match=r"whole section.*such as staff\.clerks\.count"):
+        parse_scenario(text)
