@@ -47,6 +47,10 @@ def select_lines(shown: list[str], lines: list[str]) -> list[str]:
             selected += lines[start:end]
         elif change == "replace":
             selected += find_paragraph(shown[first], last - first, lines[start:end])
+    # An answer that is quoted down to its footer is quoted whole, with any new rows.
+    ends = [at for at, line in enumerate(lines) if re.search(r"--details[.。]$", line)]
+    if ends and selected and any("--details" in line or "simulations of" in line for line in shown[-3:]):
+        return lines[lines.index(selected[0]) : ends[0] + 1]
     return selected
 
 

@@ -106,7 +106,7 @@ def _draft_comparison(ranking: Ranking) -> Iterator[tuple[str, str]]:
             first = _(_OPENINGS[verdict][0]).format(
                 does=does or _("makes no clear difference"), **names | best
             )
-            if effects and is_kept:
+            if effects and (is_kept or changes[0].isdigit()):
                 changes = _("With it, {changes}").format(changes=changes)
             elif effects and effects[0].sign < 0 < min(each.sign for each in results):
                 changes = _("However, {changes}").format(changes=changes)

@@ -265,12 +265,12 @@ def gather_changes(scenario: Document, problems: list[Problem]) -> Document:
         changes = {path: value for path, value in entry.items() if is_change_path(path)}
         if not changes or not isinstance(others := entry.get("set", {}), dict):
             continue
-        for path in changes:
+        for path, change in changes.items():
             gathered = gathered.copy_marks((*loc, path), (*loc, "set", path))
             if path in others:
                 hint = "keep only one of the changes"
                 problems.append(make_problem(scenario, (*loc, path), "duplicate key", hint=hint, key=True))
-            elif path in _SECTIONS and (inner := _find_first_path(changes[path])):
+            elif path in _SECTIONS and (inner := _find_first_path(change)):
                 problem = "this would replace the whole section, and lose what it leaves out"
                 hint = lazy_format(
                     "write a path for each change, such as {}, or put it under set", path + inner
