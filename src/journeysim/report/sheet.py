@@ -432,8 +432,8 @@ def wrap_label(text: str, width: int, lines: int = 2) -> str:
 
 
 _ELLIPSIS = "…"
-_FORBIDDEN_AT_LINE_START = "、。，．：；？！）」』】》〉”’…,.;:?!)]}%"
-_FORBIDDEN_AT_LINE_END = "（「『【《〈“‘([{"
+_FORBIDDEN_AT_LINE_START = '、。，．：；？！）」』】》〉”’…,.;:?!)]}%"'
+_FORBIDDEN_AT_LINE_END = '（「『【《〈“‘([{"'
 _BREAK_AFTER_CHARACTERS = "/=_-"
 """Characters after which a line can break within a word."""
 _INVISIBLE_CATEGORIES = ("Cc", "Cf", "Co", "Cs")

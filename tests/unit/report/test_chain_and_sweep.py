@@ -7,6 +7,7 @@ from matplotlib.figure import Figure
 from tests.support.synthetic_runs import make_run, make_turning_npv
 
 from journeysim.answer import Scorecard
+from journeysim.report.figures.board import open_board
 from journeysim.report.figures.chain_content import build_chain_content
 
 PLAN = "  Today: {}\n  Plan: {set: {staff.tellers.time_factor: 0.8}, cost_per_year: 9000, cost_once: 400}\n"
@@ -75,6 +76,7 @@ def test_a_sweep_shows_the_loss_and_keeps_a_trifle_small():
     texts = read_texts(figure := run.plot("sweep", ax=Figure().subplots(1, 3)))
     assert next(iter(texts)) == run.recommendation["sentences"][0]
     assert 0 < 5 * (texts["+0.2"][1] - texts["+0.1"][1]) < texts["−300,000"][1] - texts["−600,000"][1]
+    assert texts["−600,000"][1] - texts["5"][1] > 0.4
     _legend, *rings = (line.get_xdata()[0] for line in figure.axes[0].lines if line.get_mfc() == "none")
     assert (len(rings), rings[-1]) == (4, texts["3"][0])
 
@@ -87,3 +89,15 @@ def test_a_sweep_of_demand_recommends_nothing():
         == "With the arrivals per hour going from 20 to 44, the mean wait goes from 1.0 to 6.0 min."
     )
     assert "Recommended" not in texts
+
+
+def test_the_cost_has_a_bar_on_the_scale_of_the_gains():
+    figure = make_plan(PARTS | {"worth_3_years": (-100_000, 9)}).plot("chain")
+    served, cost = (bars[0].get_width() for bars in figure.axes[0].containers[-2:])
+    assert cost / served == pytest.approx(200_000 / 40_000)
+
+
+def test_a_label_shrinks_before_it_loses_a_word():
+    with open_board(None) as (figure, board):
+        board.write(1, 1, "10 working days", 15, 1.15, lines=2)
+    assert [*read_texts(figure)] == ["10 working days"]

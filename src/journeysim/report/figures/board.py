@@ -47,7 +47,10 @@ class Board:
         room = (
             width if max(map(measure, parts)) < 1.15 * width else room
         )  # slightly smaller reads better than broken
-        size *= min(1.0, max(0.6, 0.99 * room / (max(map(measure, parts)) or 1.0)))
+        least = 0.6 * size
+        size = max(least, size * min(1.0, 0.99 * room / (max(map(measure, parts)) or 1.0)))
+        while size > least and any(len(wrap_lines(part, width, measure=measure)) > lines for part in parts):
+            size *= 0.93
         wrapped = [line for part in parts for line in wrap_lines(part, width, lines, measure)]
         if len(parts) < len(wrapped) == 2:
             evener = wrap_lines(text, min(width, 0.62 * measure(text)), 3, measure)

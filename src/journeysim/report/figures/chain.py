@@ -173,11 +173,17 @@ def _draw_part(board: Board, content: ChainContent, part: str, columns: _Columns
     if content.parts:
         right, width = columns.total - _FORK, columns.total - _FORK - columns.part - 0.15
         board.write(right, y - 0.48, name_part(part), 14, width, ha="right")
-        if cell := content.parts.get(part):
-            length = width * abs(cell.value) / max(abs(each.value) for each in content.parts.values())
-            board.axes.barh(
-                y - 0.8, -length, 0.25, right, color=TONES.get(cell.judgement, NO_TONE).colour_on_dark
-            )
+        _draw_bar(board, content, part, columns, y - 0.8, 0.25)
+
+
+def _draw_bar(
+    board: Board, content: ChainContent, part: str, columns: _Columns, y: float, height: float
+) -> None:
+    """Draw a part of the NPV on the scale that gains and costs share."""
+    if cell := content.parts.get(part):
+        right, largest = columns.total - _FORK, max(abs(each.value) for each in content.parts.values())
+        length = (right - columns.part - 0.15) * abs(cell.value) / largest
+        board.axes.barh(y, -length, height, right, color=TONES.get(cell.judgement, NO_TONE).colour_on_dark)
 
 
 def _write_amount(board: Board, content: ChainContent, part: str, columns: _Columns, y: float) -> None:
@@ -197,6 +203,7 @@ def _draw_further_part(board: Board, content: ChainContent, part: str, columns: 
     if text := _("; ").join(filter(None, costs)) or name_part(part) * (part in content.parts):
         board.draw_banner(columns.driver, columns.part, y, text)
         _write_amount(board, content, part, columns, y)
+        _draw_bar(board, content, part, columns, y - 0.28, 0.14)
 
 
 def _draw_total(board: Board, content: ChainContent, left: float) -> None:

@@ -107,7 +107,10 @@ def _draw_panel(
     ranges = {each: panel.ranges.get(each.option, ()) for each, panel in panels.items()}
     values = np.concatenate([[0.0, *map(get_drawn_value, cells.values())], *ranges.values()])
     low, panel = np.nanmin(values), panels[content.points[0]]
-    scale = (low, max(np.nanmax(values), low + panel.least_scale)), (_FLOOR, _CEILING)
+    gaps = {each: 0.33 + 0.2 * cell.text.count("\n") for each, cell in cells.items()}
+    # A loss is labelled below its point, which needs room above the ticks.
+    floor = _FLOOR + max((2 * gaps[each] - 0.4 for each in x if cells[each].value < 0), default=0.0)
+    scale = (low, max(np.nanmax(values), low + panel.least_scale)), (floor, _CEILING)
     y = {each: float(np.interp(get_drawn_value(cell), *scale)) for each, cell in cells.items()}
     ends, zero = (min(x.values()), max(x.values())), float(np.interp(0, *scale))
     board.draw_line([ends[0] - 0.3, ends[1] + 0.3], [zero] * 2, BASELINE_COLOUR)
@@ -130,7 +133,7 @@ def _draw_panel(
             if point.is_recommended
             else {"color": OPTION_COLOUR}
         )
-        at, gap = np.nan_to_num(y[point], nan=_CEILING), 0.33 + 0.1 * cells[point].text.count("\n")
+        at, gap = np.nan_to_num(y[point], nan=_CEILING), gaps[point]
         # Beside another line, a label must stand on the side of its own point.
         near = [y[each] - at for each in x if x[each] == x[point] and abs(y[each] - at) < 2 * gap]
         sides = [
