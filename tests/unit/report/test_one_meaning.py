@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import re
+from importlib.resources import files
 
 import html5lib
 import pytest
@@ -339,3 +340,13 @@ def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_les
     assert [each.days * 24 * 60 for each in steps if each.kind == "delay"] == [pytest.approx(wait.value)]
     assert content.headline in generate_lessons(permits.scenario)[0].animation["headline"]
     assert wait.text in content.headline
+
+
+def test_pages_round_a_half_as_the_answer_does(opened, tmp_path):
+    script = (files("journeysim.pages") / "assets" / "common.js").read_text(encoding="utf-8")
+    html = f'<meta charset="utf-8"><p id="document">{{}}</p><script>{script}</script>'
+    (path := tmp_path / "page.html").write_text(html, encoding="utf-8")
+    page = opened(path.as_uri(), is_ours=False)
+    for half, decimals in ((1350.5, 0), (7.25, 1), (0.35, 1), (2.45, 1)):
+        assert page.evaluate(f"() => formatNumber({half}, {decimals})") == f"{half:,.{decimals}f}"
+    page.context.close()

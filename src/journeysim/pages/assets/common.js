@@ -33,8 +33,9 @@ const numberFormats = []; // by number of decimals; English and Chinese write nu
 
 function formatNumber(number, decimals = 0) {
   const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
-  numberFormats[decimals] ??= new Intl.NumberFormat("en", digits);
-  return numberFormats[decimals].format(number);
+  numberFormats[decimals] ??= new Intl.NumberFormat("en", { ...digits, roundingMode: "halfEven" });
+  // Round the exact binary value, as Python does for the answer.
+  return numberFormats[decimals].format(Number(number).toFixed(30));
 }
 
 // A Chinese character and a name in Latin letters that meet at a null character; see `LabelledTemplate`.
