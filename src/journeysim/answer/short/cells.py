@@ -20,6 +20,7 @@ from journeysim.answer.short.accounts import round_amount
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import (
     UNCERTAIN_MARK,
+    format_amount,
     format_need,
     format_signed,
     format_target,
@@ -189,14 +190,3 @@ def _format_cell(row: Row, option: str) -> Cell:
     if row.is_visible(option) and option not in row.clear:
         return Cell(format_figure(row, level) + UNCERTAIN_MARK, level, "uncertain")
     return Cell(format_figure(row, level), level, {1: "better", -1: "worse"}.get(row.judge(option), ""))
-
-
-def format_amount(amount: float, *, is_signed: bool = False, scale: float = 0.0) -> str:
-    """Format a rounded amount. With a ``scale``, the largest amount beside it, English abbreviates it too."""
-    if get_language() == "zh":
-        units, scale = {1e8: "亿", 1e4: "万"}, scale or abs(amount)
-    else:
-        units = {1e6: "M", 1e3: "k"}
-    size = next((size for size in units if scale >= max(size, 1e4) and amount), 1)
-    text = format_signed(amount / size, 4).rstrip("0").rstrip(".") or "0"
-    return (text if is_signed else text.lstrip("+\N{MINUS SIGN}")) + units.get(size, "")

@@ -10,9 +10,9 @@ from typing import NamedTuple
 from journeysim.answer.estimates.comparison import BACKLOG
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.metric_columns import add_full_stop, format_currency
-from journeysim.answer.short.cells import format_amount, format_figure, format_months, format_place, name_row
+from journeysim.answer.short.cells import format_figure, format_months, format_place, name_row
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.wording.figures import format_need, quote_name
+from journeysim.answer.wording.figures import append_unit, format_amount, format_need, quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _, capitalise, gettext_noop
 from journeysim.language.illustration import mark_illustration
@@ -75,7 +75,7 @@ def format_with_unit(ranking: Ranking, row: Row, level: float) -> str:
     """Format a level for a sentence."""
     figure = format_figure(row, level)
     if row.figure.is_money:
-        return _add_currency(ranking, figure)
+        return append_unit(figure, format_currency(ranking.card.currency))
     if row.key.metric == BACKLOG:
         return _("{n} files").format(n=figure)
     return _(_UNITS[row.figure.unit]).format(n=figure) if row.figure.unit in _UNITS else figure
@@ -83,12 +83,7 @@ def format_with_unit(ranking: Ranking, row: Row, level: float) -> str:
 
 def format_sum(ranking: Ranking, amount: float, *, is_signed: bool = False) -> str:
     """Format an amount with its currency."""
-    return _add_currency(ranking, format_amount(amount, is_signed=is_signed))
-
-
-def _add_currency(ranking: Ranking, text: str) -> str:
-    currency = format_currency(ranking.card.currency)
-    return f"{text} {currency}".rstrip() if currency.isascii() or text[-1].isdigit() else text + currency
+    return append_unit(format_amount(amount, is_signed=is_signed), format_currency(ranking.card.currency))
 
 
 def format_horizon(months: int) -> str:

@@ -11,10 +11,11 @@ from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.metric_columns import format_currency
 from journeysim.answer.short.accounts import Account, round_amount
-from journeysim.answer.short.cells import AnswerRow, Cell, format_amount
+from journeysim.answer.short.cells import AnswerRow, Cell
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import (
     UNCERTAIN_MARK,
+    format_amount,
     format_exclusion,
     format_range_heading,
 )

@@ -33,9 +33,10 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.short.answer import build_short_answer, rank_rows
-from journeysim.answer.short.cells import AnswerRow, Cell, format_amount, format_overall, format_row
+from journeysim.answer.short.cells import AnswerRow, Cell, format_overall, format_row
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
 from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.wording.figures import format_amount
 from journeysim.language import LocalisedText, _, get_language, gettext_noop, join_sentences, use_language
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline

@@ -10,18 +10,14 @@ from journeysim.answer import (
     NPV,
     OptionResult,
     Scorecard,
-    choose_column_scale,
-    choose_npv_scale,
     format_currency,
     format_entered_money,
-    format_money,
-    format_npv,
-    format_period,
-    format_signed,
+    format_option_npv,
 )
+from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
 from journeysim.answer.estimates.gain_sources import find_turning_year
-from journeysim.answer.short.answer import rank_rows
-from journeysim.answer.short.clauses import format_sum
+from journeysim.answer.short.accounts import build_account, round_amount
+from journeysim.answer.wording.figures import append_unit, format_amount
 from journeysim.language import _, translate_name
 from journeysim.report.figures.chain_content import judge_parts, name_part
 from journeysim.report.html.chain_parts import (
@@ -70,19 +66,24 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     )
     if selection.named is None:
         return None
-    factor, _decimals, unit = choose_npv_scale(card)
 
     def compute_gains(option: OptionResult) -> dict[int, float]:
         values = _get_cumulative_npv(option)
-        return {0: 0.0} | {month: (values[month] - value) * factor for month, value in today.items()}
+        return {0: 0.0} | {month: values[month] - value for month, value in today.items()}
 
     series = context.build_series(
         selection,
         compute_gains,
-        lambda option: "" if option is context.baseline else format_npv(card, option).mean,
+        lambda option: "" if option is context.baseline else format_option_npv(card, option).mean,
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
-    chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
+    chart = lay_out_lines(
+        add_unit(title, format_currency(card.currency)),
+        series,
+        label_months(max(today)),
+        x_title=_("month"),
+        format_level=lambda level: format_amount(level, is_signed=True, scale=card.largest_npv),
+    )
     sentence = _describe_payback(card, selection.named)
     parts = _plot_parts(card, selection.named)
     return ChainPart("money", _("The money"), sentence, (chart,), series, parts, selection.note)
@@ -119,7 +120,7 @@ def _describe_payback(card: Scorecard, option: OptionResult) -> str:
         if summary.mean < 0
         else (_("it ends behind in {n} of {all} simulations"), summary.loss_count)
     )
-    amount = format_sum(rank_rows(card.run), npv)
+    amount = _format_sum(card, npv)
     if year := find_turning_year(card, option):
         later = (
             _("pays back only in year {n} (extrapolated)")
@@ -139,11 +140,15 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
     The section is for runs that have an income but no NPV.
     """
     card = context.card
-    metric, period = _get_net_metric(card), _get_net_period(card)
+    metric, period = _get_net_metric(card), _("a year")
     if not _get_income(card):
         return None
+    today = _get_annual(card, context.baseline, metric)
     gains = {
-        option.name: get_mean(option, metric) - get_mean(context.baseline, metric) for option in card.others
+        option.name: account.net_gain
+        if (account := build_account(card, option)).income and not card.has_market
+        else _get_annual(card, option, metric) - today
+        for option in card.others
     }
     selection = context.select(lambda option: gains[option.name] if card.has_npv(option) else math.nan)
     if (named := selection.named) is None:
@@ -156,7 +161,7 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
         else _("After costs, “{option}” earns {amount} less {period} than {baseline}")
     ).format(
         option=named.name,
-        amount=format_money(gains[named.name], card.currency),
+        amount=_format_sum(card, gains[named.name]),
         period=period,
         baseline=context.baseline.name,
     )
@@ -165,7 +170,7 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
         if round(gains[named.name])
         else describe_no_difference(named)
     )
-    chart = _plot_changes(card, title, get_mean(context.baseline, metric), amounts, direction=1)
+    chart = _plot_changes(card, title, today, amounts, direction=1)
     return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
 
 
@@ -173,21 +178,22 @@ def _build_extra_costs(context: ChainContext) -> ChainPart | None:
     """Build the report section that compares running costs, for runs without income data."""
     card = context.card
     selection = context.select(card.compute_extra_cost)
-    amounts = [(option.name, card.compute_extra_cost(option)) for option in selection.options]
+    amounts = [(option.name, build_account(card, option).running_cost) for option in selection.options]
     if (named := selection.named) is None or not any(cost for _name, cost in amounts):
         return None
-    period = _("a year") if card.has_market else format_period(card.cost_period)
-    cost, total = card.compute_extra_cost(named), card.compute_total_cost(context.baseline)
+    period = _("a year")
+    cost, total = (
+        build_account(card, named).running_cost,
+        card.compute_total_cost(context.baseline) * card.periods_per_year,
+    )
     clause = (
         _("“{option}” costs {amount} more {period}")
         if cost > 0
         else _("“{option}” saves {amount} {period}")
         if cost < 0
         else _("“{option}” does not change the running costs")
-    ).format(option=named.name, amount=format_money(cost, card.currency), period=period)
-    finding = _("Running costs are {amount} {period}").format(
-        amount=format_money(total, card.currency), period=period
-    )
+    ).format(option=named.name, amount=_format_sum(card, cost), period=period)
+    finding = _("Running costs are {amount} {period}").format(amount=_format_sum(card, total), period=period)
     title = _("Running costs {period}, and each option's difference").format(period=period)
     sentence = compose_sentence(finding if total else "", _add_one_off_cost(card, named, clause))
     chart = _plot_changes(card, title, total, amounts, direction=-1)
@@ -207,54 +213,57 @@ def _build_baseline_account(card: Scorecard) -> ChainPart | None:
 
     Without an income, the section shows the staff costs by group.
     """
-    baseline, income, period = card.baseline, _get_income(card), _get_net_period(card)
-    net = get_mean(baseline, _get_net_metric(card))
+    baseline, income, period = card.baseline, _get_income(card), _("a year")
+    net = _get_annual(card, baseline, _get_net_metric(card))
     if income and not math.isnan(net):
-        staff = get_mean(baseline, "staff_cost_per_year" if card.has_market else "staff_cost_per_day")
+        staff = _get_annual(
+            card, baseline, "staff_cost_per_year" if card.has_market else "staff_cost_per_day"
+        )
         parts = [(_("Income"), income), (_("Staff"), -staff), (_("Everything else"), net - income + staff)]
         amounts = [*(part for part in parts if abs(part[1]) >= 1), (_("Net result"), net)]
         finding = (
             _("Income is {income} {period}, of which {net} remains after costs")
             if net >= 0
             else _("Income is {income} {period}, which is {net} less than the costs")
-        ).format(
-            income=format_money(income, card.currency), period=period, net=format_money(net, card.currency)
-        )
+        ).format(income=_format_sum(card, income), period=period, net=_format_sum(card, net))
         chart = _plot_amounts(card, _("Income and costs {period}").format(period=period), amounts)
         return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
-    costs = [(name, metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()]
+    days = count_open_days_per_year(card.run.scenario.baseline_option)
+    costs = [
+        (name, days * metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()
+    ]
     costs = sorted((part for part in costs if part[1] > 0), key=lambda part: -part[1])
     total, visits = get_mean(baseline, "staff_cost_per_day"), get_mean(baseline, "visits_per_day")
     if not costs or not visits > 0:
         return None
-    finding = _("Staff cost {amount} a day, or {each} per visit").format(
-        amount=format_money(total, card.currency), each=_format_small_amount(card, total / visits)
+    finding = _("Staff cost {amount} a year, or {each} per visit").format(
+        amount=_format_sum(card, total * days), each=_format_sum(card, total / visits)
     )
-    chart = _plot_amounts(card, _("Daily staff cost"), costs, tone="neutral")
+    chart = _plot_amounts(card, _("Annual staff cost"), costs, tone="neutral")
     return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
 
 
-def _format_small_amount(card: Scorecard, amount: float) -> str:
-    """Format an amount of money, with two decimals if it is below 10."""
-    if amount >= 10:
-        return format_money(amount, card.currency)
-    return f"{amount:.2f} {format_currency(card.currency)}".rstrip()
+def _format_sum(card: Scorecard, amount: float) -> str:
+    """Format an amount without its sign as the answer does, but with two decimals if it is below 10."""
+    text = f"{abs(amount):.2f}" if abs(amount) < 10 else format_amount(round_amount(amount))
+    return append_unit(text, format_currency(card.currency))
 
 
 def _get_net_metric(card: Scorecard) -> str:
     return _ANNUAL_NET_VALUE if card.has_market else DAILY_NET_VALUE
 
 
-def _get_net_period(card: Scorecard) -> str:
-    return _("a year") if card.has_market else _("a day")
+def _get_annual(card: Scorecard, option: OptionResult, metric: str) -> float:
+    """Return an amount for a year. Only a market's metrics are annual already."""
+    return get_mean(option, metric) * card.days_per_period * card.periods_per_year
 
 
 def _get_income(card: Scorecard) -> float:
     """Return the bank's income in the baseline scenario, or 0 if there is none.
 
-    With a customer market, the income is the annual margin. Otherwise it is the daily value of case outcomes.
+    With a customer market, the income is the annual margin. Otherwise it is the annual value of outcomes.
     """
-    income = get_mean(card.baseline, "margin_per_year" if card.has_market else "value_per_day")
+    income = _get_annual(card, card.baseline, "margin_per_year" if card.has_market else "value_per_day")
     return income if income > 0 else 0.0
 
 
@@ -266,14 +275,13 @@ def _plot_changes(
     Each option's bar is labelled with its difference from the baseline. ``direction`` is 1 if a larger amount
     is better, and -1 if it is worse.
     """
-    factor, decimals, unit = choose_column_scale(max(abs(change) for _name, change in changes), card.currency)
-    text = format_signed(total * factor, decimals).removeprefix("+")
+    text = format_amount(round_amount(total), is_signed=total < 0)
     bars = [Bar(translate_name(card.baseline.name), (("neutral", total),), text)]
     for name, change in changes:
         tone: Tone = "neutral" if not change else "good" if change * direction > 0 else "bad"
-        text = format_signed(change * factor, decimals)
+        text = format_amount(round_amount(change), is_signed=True)
         bars.append(Bar(translate_name(name), ((tone, total + change),), text))
-    return BarChart(add_unit(title, unit), tuple(bars))
+    return BarChart(add_unit(title, format_currency(card.currency)), tuple(bars))
 
 
 def _plot_amounts(
@@ -283,13 +291,12 @@ def _plot_amounts(
 
     ``tone`` sets the colour of positive amounts.
     """
-    factor, decimals, unit = choose_column_scale(max(abs(amount) for _name, amount in amounts), card.currency)
     bars = tuple(
         Bar(
             translate_name(name),
             ((tone if amount > 0 else "bad", amount),),
-            format_signed(amount * factor, decimals).removeprefix("+"),
+            format_amount(round_amount(amount), is_signed=amount < 0),
         )
         for name, amount in amounts
     )
-    return BarChart(add_unit(title, unit), bars)
+    return BarChart(add_unit(title, format_currency(card.currency)), bars)

@@ -72,6 +72,7 @@ def lay_out_lines(
     ticks: Mapping[int, str],
     *,
     unit: str = "",
+    format_level: Callable[[float], str] = "{:,.10g}".format,
     x_title: str = "",
     reference: float = 0.0,
     marks_peaks: bool = False,
@@ -114,7 +115,7 @@ def lay_out_lines(
             text=_("; ").join(f"{line.name} {line.label}" for line in marked),
         ),
         paths=tuple((line.style, trace(line)) for line in series),
-        levels=tuple(Tick(y(level), f"{level:,.10g}{unit}".replace("-", "−")) for level in levels),
+        levels=tuple(Tick(y(level), format_level(level).replace("-", "−") + unit) for level in levels),
         ticks=tuple(Tick(x(at), text, bool(rank % every)) for rank, (at, text) in enumerate(ticks.items())),
         markers=tuple(
             Marker(x(locate(line)), height, text_height, line.label, line.style)

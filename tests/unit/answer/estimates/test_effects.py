@@ -42,8 +42,8 @@ def convert_interval(low, high):
             12,
             {"worth_3_years": (3e6, 5e5)},
             (
-                "Other (line capacity set to 99) pays off: its 3-year NPV is +3.00 million CNY (80% range "
-                "+2.50 to +3.50) and is positive in 10 of 10 simulations."
+                "Other (line capacity set to 99) pays off: its 3-year NPV is +3,000,000 CNY (80% range "
+                "+2.5M to +3.5M) and is positive in 10 of 10 simulations."
             ),
         ),
     ],

@@ -7,6 +7,7 @@ from itertools import pairwise
 
 import pytest
 from tests.conftest import ROOT
+from tests.support.answers import read_table
 from tests.support.synthetic_runs import make_run
 
 from journeysim import open_run
@@ -102,7 +103,8 @@ def test_run_without_a_market_ends_with_its_running_costs():
     parts = build_parts(make_run(TWO_OPTIONS, {}))
     assert list(parts) == ["waits", "feelings", "money"]
     assert (
-        parts["money"].sentence == "Running costs are 999 CNY a day; “Fifth teller” costs 100 CNY more a day."
+        parts["money"].sentence
+        == "Running costs are 365,000 CNY a year; “Fifth teller” costs 36,500 CNY more a year."
     )
 
 
@@ -123,7 +125,9 @@ def test_market_chain_agrees_with_the_metrics():
     assert (curve[0], curve[months]) == pytest.approx((100, 100 * today["retained_fraction"]))
     assert parts["retention"].lines[0].levels[-1].text == "100%"
     gains = next(line.values for line in parts["money"].legend if line.name == "Friendlier")
-    assert 1000 * gains[36] == pytest.approx(best["worth_3_years"] - today["worth_3_years"])
+    assert gains[36] == pytest.approx(best["worth_3_years"] - today["worth_3_years"])
+    npvs = {cell.rstrip("?") for cell in read_table(run)["3-year NPV, GBP"]}
+    assert {marker.text for marker in parts["money"].lines[0].markers} == npvs - {""}
     month = int(re.search(r"breaks even in month (\d+)", parts["money"].sentence)[1])
     assert gains[month - 1] < 0 <= min(gains[later] for later in range(month, 37))
 
@@ -131,7 +135,7 @@ def test_market_chain_agrees_with_the_metrics():
 def test_run_of_the_first_version_gets_the_parts_that_it_has_results_for():
     parts = build_parts(open_saved_run("1/runs/a-year-*"))
     assert list(parts) == ["waits", "stories", "retention", "money"]
-    assert parts["money"].sentence.startswith("After costs, “Third teller” earns 20 thousand GBP less a year")
+    assert parts["money"].sentence.startswith("After costs, “Third teller” earns 20,100 GBP less a year")
 
 
 def test_labels_of_lines_that_end_together_do_not_overlap():
