@@ -53,7 +53,7 @@ CONSTANTS = {
     "Warm-up for cases, days": "branch.cases.warm_up.MAX_WARM_UP_DAYS",
     "Simulated days": "scenario.file_format.Days",
     "Combinations of a grid": "scenario.grid.MAX_GRID_SIZE",
-    "Variants": "scenario.file_format._MAX_VARIANTS",
+    "Variants": "scenario.file_format.MAX_VARIANTS",
     "Months of a market or warm-up": "market.settings.MAX_MONTHS",
     "People in a market": "scenario.markets.MAX_MARKET_SIZE",
     "Branches of one kind": "market.settings.MAX_BRANCHES",

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 from tests.conftest import ROOT
 
-from journeysim.metric_table import METRICS, to_current_metric
+from journeysim.metric_table import FIGURES, to_current_metric
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -26,7 +26,7 @@ def block(name: str) -> Scenario:
 def test_every_metric_is_documented() -> None:
     page = (ROOT / "docs/reference/metrics.md").read_text(encoding="utf-8")
     listed = re.findall(r"^- `(\w+)`: ", page, re.MULTILINE)
-    assert sorted(listed) == sorted(map(to_current_metric, METRICS))
+    assert sorted(listed) == sorted(map(to_current_metric, FIGURES))
 
 
 def test_option_example() -> None:

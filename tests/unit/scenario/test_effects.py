@@ -143,8 +143,9 @@ def assert_inert(changes, **settings):
     assert effect.effective == ()
     warned = {warning.path for warning in scenario.warnings if "cannot affect" in warning.problem}
     assert len(warned) == len(changes)
-    # `ladder` defines the loyalty tiers, and senders are counted even when there are no recipients.
-    is_label = (pl.col("scope") == "rung") | pl.col("metric").str.contains("teller|first_told|told_per")
+    # `ladder` and `channel` only regroup results, and senders are counted even without recipients.
+    is_grouping = pl.col("scope").is_in(["rung", "channel"])
+    is_label = is_grouping | pl.col("metric").str.contains("teller|first_told|told_per")
     metrics = run_quietly(scenario).metrics.filter(~is_label).fill_nan(None)
     today, other = (metrics.filter(option=name).drop("option") for name in ("Today", "Other"))
     keys = ["replication", "scope", "name", "metric", "month"]

@@ -18,7 +18,14 @@ from journeysim.report.figures.board import BANNER, MARGIN, NO_TONE, STRONG, WID
 from journeysim.report.figures.chain_content import get_drawn_value
 from journeysim.report.figures.sweep_content import Point, SweepContent, build_sweep_content
 from journeysim.utils.text_tables import measure_display_width
-from journeysim.utils.tones import BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS, TONES
+from journeysim.utils.tones import (
+    BASELINE_COLOUR,
+    GOOD_COLOUR,
+    OPTION_COLOUR,
+    SEVERAL_OPTION_COLOURS,
+    TONES,
+    Tone,
+)
 
 _FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.2, 5.3, 0.6, 1.15
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
@@ -126,13 +133,7 @@ def _draw_panel(
         if point.is_recommended:
             board.draw_mark(x[point], y[point], **_RING)
         tone = TONES.get(cells[point].judgement) if panel.row.link == "money" else None
-        style = (
-            {**STRONG, "color": tone.colour}
-            if tone
-            else STRONG
-            if point.is_recommended
-            else {"color": OPTION_COLOUR}
-        )
+        style = _choose_label_style(point, tone)
         at, gap = np.nan_to_num(y[point], nan=_CEILING), gaps[point]
         # Beside another line, a label must stand on the side of its own point.
         near = [y[each] - at for each in x if x[each] == x[point] and abs(y[each] - at) < 2 * gap]
@@ -149,10 +150,20 @@ def _draw_panel(
     _write_labels(board, labels, [(x[each], y[each], 0.05) for each in x if y[each] > 0])
 
 
+def _choose_label_style(point: Point, tone: Tone | None) -> Mapping[str, Any]:
+    if tone:
+        return {**STRONG, "color": tone.colour}
+    return STRONG if point.is_recommended else {"color": OPTION_COLOUR}
+
+
 def _write_labels(board: Board, labels: Sequence[_Label], taken: list[tuple[float, float, float]]) -> None:
     """Write each label at its first free height, if any. ``taken`` has centres and half widths."""
     paper = {"fc": "white", "alpha": 0.85, "lw": 0, "pad": board.scale}
+    written = set()
     for x, heights, text, style in labels:
+        if (x, text) in written:  # lines that coincide share their label
+            continue
+        written.add((x, text))
         size = 17 if (length := measure_display_width(text)) < 6 else 15
         half = min(length * size / 115, _LABEL_WIDTH) / 2
         for y in heights:

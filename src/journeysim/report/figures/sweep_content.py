@@ -42,7 +42,7 @@ from journeysim.scenario import Scenario, is_baseline_in_grid, list_grid_points,
 _AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
 _CIRCUMSTANCE = re.compile(
     r"^(journey\.)?(arrivals(?!\.appointments)|behaviour|market(?!\.programmes)|(segments|needs)\.[^.]+\.share)"
-    r"|(^|\.)(patience|absent)\b"
+    r"|(^|\.)(patience|absent|extra_wait)\b"
 )
 """The paths of what a bank does not choose."""
 _LEAST_RETENTION_POINTS, _LEAST_COST_SHARE = 2.0, 0.2
@@ -101,7 +101,9 @@ def build_sweep_content(result: Run | VariantComparison) -> SweepContent:
     ]
     time, key = _choose_time(first), _name_key(paths[0])
     asked = [row.key for row in answer.rows if row.is_asked][:1]
-    described = read_row(first.card, asked[0], is_asked=True) if asked else time
+    # That a longer extra wait lengthens the wait is no news.
+    effects = first.get_overall(RETENTION, first.card.satisfaction_metric) if "extra_wait" in paths[0] else []
+    described = read_row(first.card, asked[0], is_asked=True) if asked else next(iter(effects), time)
     return SweepContent(
         answer.verdict[0] if is_choice else mark_illustration(_describe(first, described, key, points)),
         join_sentences(answer.footer[len(runs) > 1 :]),  # without the remark on a table of variants

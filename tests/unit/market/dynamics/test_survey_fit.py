@@ -124,7 +124,11 @@ def test_option_changes_the_fitted_or_sampled_value():
         ({"new_customers_by_recommendation": 0.3, "respondents": 400}, {}, "new customers who were asked"),
         (SURVEY | SIZES, {"word_of_mouth": {"model": "none"}}, "model: none"),
         ({"satisfied": 0.8}, {}, "behaviour.survey.satisfied"),
-        (None, {"changes": {"behaviour.survey.recommended_us": 0.3}}, "goes under market.survey"),
+        (
+            None,
+            {"changes": {"behaviour.survey.recommended_us": 0.3}},
+            "did you mean market.survey.recommended_us",
+        ),
     ],
 )
 def test_unusable_survey_is_refused(survey, settings, message):
