@@ -26,7 +26,7 @@ def compute_metrics():
             simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
             simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),
         ]
-    return [value for run in runs for value in run.metrics["value"]]
+    return [value for run in runs for value in run.metrics["value"].to_numpy().tolist()]
 
 
 @pytest.mark.slow

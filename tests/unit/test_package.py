@@ -51,7 +51,8 @@ def test_only_the_conveniences_import_upwards_even_for_types():
         packages = re.findall(r"\n +from journeysim\.(\w+)", path.read_text(encoding="utf-8"))
         if any(depth[package] < own for package in packages):
             upward.add(path.name)
-    assert upward == {"shortcuts.py", "run_result.py", "variant_comparison.py", "former_arguments.py"}
+    methods_of_results = {"shortcuts.py", "run_result.py", "variant_comparison.py", "results.py"}
+    assert upward == methods_of_results | {"former_arguments.py", "guesses.py"}
 
 
 def test_subpackages_export_only_names_used_elsewhere():
