@@ -346,7 +346,7 @@ def kill_at_write(monkeypatch, number):
         written.append(path.name)
         write_atomically(path, content)
 
-    for module in ("files", "running.store"):
+    for module in ("utils.files", "running.store"):
         monkeypatch.setattr(f"journeysim.{module}.write_atomically", write)
     return written
 
