@@ -5,6 +5,7 @@ from __future__ import annotations
 import warnings
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from numbers import Number
 from pathlib import Path
 from typing import Any
 
@@ -35,5 +36,14 @@ def prepare_search(
 def list_settings(given: object) -> list[Any]:
     """Return what a repeatable flag would get, given one value, several, or values or ranges by name."""
     if isinstance(given, Mapping):
-        return [f"{name}={'..'.join(map(str, list_settings(value)))}" for name, value in given.items()]
+        return [_join_setting(name, value) for name, value in given.items()]
     return [*given] if isinstance(given, Iterable) and not isinstance(given, str) else [given]
+
+
+def _join_setting(name: object, value: object) -> object:
+    """Return ``name=value`` or ``name=low..high``, or the name alone if it is complete or has no value."""
+    ends = list_settings(value)
+    is_complete = any(sign in str(name) for sign in "=<>")
+    if is_complete or not all(isinstance(end, str | Number) for end in ends):
+        return name
+    return f"{name}={'..'.join(map(str, ends))}"
