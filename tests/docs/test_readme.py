@@ -46,7 +46,7 @@ def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path):
     shorter = example.text.replace("4000, months: 12", "1000, months: 1, warm_up_months: 1")
     (tmp_path / example.written_to).write_text(f"{shorter}replications: 2\n", encoding="utf-8")
     lines = re.findall(r"\| `journeysim (.+)` \|", (ROOT / name).read_text(encoding="utf-8"))
-    assert len(lines) == 5
+    assert len(lines) == 6
     quick = {"run": ("--replications", "2", "--jobs", "1"), "teach": ("-o", "lesson.html")}
     for words in map(shlex.split, lines):
         done = journeysim(*words, *quick[words[0]], folder=tmp_path)
