@@ -120,8 +120,8 @@ def test_lesson_keeps_its_own_texts_and_guesses() -> None:
 @pytest.mark.parametrize(
     ("gain", "more", "headline", "right_panel", "footnote"),
     [
-        (-77, "", "about 77 fewer customers.", "77 fewer customers", "80% range: 39 to 150"),
-        (163, "", "about 160 more customers.", "+160 more customers", "80% range: 82 to 330"),
+        (-77, "", "about 77 fewer customers.", "77 fewer customers", "80% range: 38 to 154"),
+        (163, "", "about 163 more customers.", "+163 more customers", "80% range: 82 to 326"),
         (
             -30,
             "",
