@@ -108,3 +108,10 @@ def test_any_behaviour_path_is_set_or_rejected(path: str, value: Any) -> None:
         parse_scenario(text, "s.yaml", ROOT / "journeys")
     except InputError as error:
         assert_well_formed_error(error)
+
+
+def test_key_named_after_its_document_is_rejected():
+    value = copy.deepcopy(load_preset("evidence").data)
+    value["churn"]["behaviour"] = value["churn"].pop("contagion")
+    with pytest.raises(InputError, match=r"churn\.behaviour"):
+        load_behaviour(value)

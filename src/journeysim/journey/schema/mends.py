@@ -208,7 +208,7 @@ class UnknownKey:
     def _is_free(self, path: Loc) -> bool:
         """Return whether a place in the scenario is neither beside or below the key, nor written already."""
         loc = path[len(self.place) :]
-        is_elsewhere = loc[:-1] != self.outer and loc[: len(self.loc)] != self.loc
+        is_elsewhere = bool(loc) and loc[:-1] != self.outer and loc[: len(self.loc)] != self.loc
         return path[: len(self.place)] != self.place or (
             is_elsewhere and (self.is_change or not self._is_taken(loc))
         )
