@@ -99,7 +99,13 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert advice.sentences[0].startswith("Keep Today")
     assert decide(run).options["Most drop out"].effects[0].kind == "loses_successes"
     assert get_column_numbers(run, "success rate") == pytest.approx((70, 10), abs=4)
-    assert get_column_numbers(run, "successful") == pytest.approx((8.4, 1.2), abs=0.8)
+    yearly, daily = (
+        each for each in build_headline_table(run).columns if each.heading.startswith("successful")
+    )
+    assert yearly.heading.endswith("a year")
+    assert daily.numbers == pytest.approx((8.4, 1.2), abs=0.8), daily.heading
+    open_days = 5 * 365.25 / 7
+    assert [number / open_days for number in yearly.numbers] == pytest.approx((8.4, 1.2), abs=0.8)
     assert run["Most drop out"]["days_to_success_mean"] == pytest.approx(7, abs=0.2)
     assert any(
         heading.startswith("outcome value lost") for heading in build_headline_table(run).head
