@@ -32,7 +32,10 @@ from journeysim.teach import parse_lesson
 PAGES = {page.relative_to(ROOT).as_posix(): blocks(page) for page in pages()}
 ALL_BLOCKS = [block for page in PAGES.values() for block in page]
 
+README_SMALLER = (('.yaml")', '.yaml", replications=2, months=1, set={"market.warm_up_months": 1})'),)
 PYTHON_SMALLER = {
+    "README.md": README_SMALLER,
+    "README.zh.md": README_SMALLER,
     "docs/figures.md": (
         ('"market.customers=4000", "market.months=6"', '"market.customers=600"'),
         ("replications=10", "replications=2"),
