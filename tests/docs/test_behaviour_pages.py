@@ -78,3 +78,11 @@ def test_behaviour_forms_in_the_reference_are_accepted(tmp_path: Path) -> None:
 def test_parameters_named_on_the_page_exist() -> None:
     for path in re.findall(r"`behaviour\.([\w.]+)`", PAGE):
         assert path in LISTED["evidence"]
+
+
+def test_keys_to_change_first_exist() -> None:
+    guide = (ROOT / "docs/how-to/retention.md").read_text(encoding="utf-8")
+    keys = re.findall(r"`(\w+\.[\w.]+)`", guide.split("\n## ")[1])
+    known = list_parameters(load_preset("evidence").behaviour, with_unset=True)
+    assert keys
+    assert set(keys) <= {to_current_path(one.path, "Behaviour") for one in known}

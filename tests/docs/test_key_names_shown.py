@@ -14,7 +14,7 @@ from journeysim.teach import build_lesson_schema
 
 ROOT = Path(__file__).parents[2]
 FORMER_NAME = re.compile(
-    r"\b(?:burn_in_months|if_reneged|first_day|sold_if_satisfied|first_months|by_strength)\b"
+    r"\b(?:burn_in_months|if_reneged|first_day(?!`, `last_day)|sold_if_satisfied|first_months|by_strength)\b"
     r"|\b(?:leaving|telling)\.(?!md\b)[a-z]\w+|\b(?:arrivals\.scale|money\.(?:discount|acquisition))\b"
     r"|\b(?:staff|touchpoints|segments|queues)\.\w+\.(?:sick|attentive|service|fails|sold|calls|conditions)\b"
     r"|(?<![\w.])(?:service: \{(?:constant|exponential|gamma|lognormal|by_need)|rules: \{"

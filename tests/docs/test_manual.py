@@ -81,3 +81,10 @@ def test_comparison_of_propagation_models_starts_from_the_answer_in_the_readme()
     (gain,) = re.findall(r"gains \d+ customers", (ROOT / "README.md").read_text(encoding="utf-8"))
     page = " ".join(read_prose(DOCS / "explanation/word-of-mouth.md").split())
     assert f"{gain} under `cascade`" in page, "run the README's example under each model again"
+
+
+def test_tutorial_explains_the_customers_kept_and_won_in_its_answer() -> None:
+    page = " ".join((DOCS / "tutorial/first-what-if.md").read_text(encoding="utf-8").split())
+    (kept, kept_by_talk), (won, won_by_talk) = re.findall(r"part\) \+(\d+) \(\+(\d+)\)", page)
+    assert f"the {kept} customers kept" in page
+    assert f"only {kept_by_talk} of them, but for {won_by_talk} of the {won} won" in page

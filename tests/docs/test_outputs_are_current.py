@@ -37,3 +37,7 @@ def test_regenerating_an_excerpt_updates_its_numbers_and_stamp(tmp_path, monkeyp
     monkeypatch.setenv("JOURNEYSIM_RENEW_OUTPUTS", "1")
     check_output(block, printed)
     assert page.read_text() == f"Text\n\n```text output part {CURRENT}\nToday   9\n```\n"
+
+
+def test_upgrade_page_gives_the_current_results_version():
+    assert f"is currently {RESULTS}." in (ROOT / "docs/reference/results.md").read_text(encoding="utf-8")

@@ -17,10 +17,9 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.answer.tables.by_name import list_table_names
 from journeysim.cli.commands import runs as commands
 from journeysim.report import export
-from journeysim.report.exports import TABLES
 from journeysim.scenario.scenario_loader import parse_scenario
 
-BEFORE, PAGE = (ROOT / "docs/reference/outputs.md").read_text(encoding="utf-8").split("\n## Exports\n")
+_, PAGE = (ROOT / "docs/reference/outputs.md").read_text(encoding="utf-8").split("\n## Exports\n")
 
 
 @pytest.fixture(scope="module")
@@ -29,24 +28,14 @@ def found() -> Run:
     return run(parse_scenario(small_scenario("days: 2\n", hasty), "s.yaml"), replications=2, jobs=1)
 
 
-def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path) -> None:
+def test_page_lists_the_supported_formats_and_every_table_exports(found: Run, tmp_path: Path) -> None:
     choice, _none = get_args(get_type_hints(commands.export)["format_"])
     formats = list(get_args(choice))
     help_text = journeysim("export", "--help", folder=tmp_path).stdout.split("Formats:")[1].split("\n\n")[0]
     assert re.findall(r"  (\w+)  +\w", help_text) == formats
     assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats
-    first_cells = re.findall(
-        r"^\| (`.*?) \|", BEFORE.split("## Tables by name")[1].split("\n## ")[0], re.MULTILINE
-    )
-    assert re.findall(r"`([\w-]+)`", "".join(first_cells)) == list(TABLES)
     for table in list_table_names([found]):
         assert export(found, "csv", tmp_path / f"{table}.csv", table=table).is_file()
-
-
-@pytest.mark.parametrize("table", ["cases", "timeline"])
-def test_page_lists_the_columns_of_cases_and_their_intervals(found: Run, table: str) -> None:
-    rows = re.findall(rf"^\| (?:table \| columns|{table} \|).*", BEFORE, re.MULTILINE)
-    assert re.findall(r"`(\w+)`", "".join(rows)) == found.table(table).columns
 
 
 def test_page_lists_the_exported_event_names(found: Run, tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from journeysim.running.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (
     " ".join((ROOT / name).read_text(encoding="utf-8").split())
-    for name in ("docs/how-to/report.md", "docs/reference/cli.md")
+    for name in ("docs/reference/drawings.md", "docs/reference/cli.md")
 )
 WORDS = {3: "three", 6: "six"}
 

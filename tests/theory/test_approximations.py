@@ -9,7 +9,7 @@ from tests.conftest import ROOT
 import journeysim
 from journeysim import formulas
 
-PAGE = (ROOT / "docs/explanation/branch-day.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/reference/model-limits.md").read_text(encoding="utf-8")
 
 
 def solve_blocking_wait_min(arrivals_per_min, service_min, places, limit=80):
