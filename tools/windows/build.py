@@ -2,7 +2,7 @@
 
 Run by ``make windows``, on Linux with ``micromamba``. Python comes from conda-forge, the packages have the
 versions in requirements.lock, and journeysim comes from the wheel in dist/. Most of the time goes into
-Explore.html, which holds 16 simulated years of a market for each of over 200 slider settings.
+Explore.html, which holds 16 simulated years of a market for each setting of its sliders.
 """
 
 from __future__ import annotations
@@ -69,9 +69,9 @@ def main() -> None:
         packages = _install_packages(wheel)
     with report_time("the program"):
         _assemble_program(windows, packages, compiler)
-    _add_page("Training.html", "teach", wheel, max_bytes=1_000_000)
+    _add_page("Training.html", ["journeysim", "teach"], wheel, max_bytes=1_000_000)
     if not is_draft:
-        _add_page("Explore.html", "explore", wheel, max_bytes=1_500_000)
+        _add_page("Explore.html", ["tools.windows.explore_page"], wheel, max_bytes=1_500_000)
     archive = WORK / f"{wheel.name.split('-py3')[0]}{'-draft' if is_draft else ''}-windows.zip"
     with report_time("the zip"):
         _zip(FOLDER, archive, inside=WORK, method=zipfile.ZIP_DEFLATED)
@@ -174,16 +174,17 @@ def _copy_launcher_file(file: Path, folder: Path) -> None:
     (folder / file.name).write_text(text, encoding=encoding, newline="\n" if file.suffix == ".py" else "\r\n")
 
 
-def _add_page(name: str, command: str, wheel: Path, *, max_bytes: int) -> None:
+def _add_page(name: str, command: Sequence[str], wheel: Path, *, max_bytes: int) -> None:
     """Add a standalone page, which is generated only once for the same command, sources and dependencies."""
     with zipfile.ZipFile(wheel) as content:
         sources = [(file.filename, file.CRC) for file in content.infolist() if _is_source(file.filename)]
-    inputs = command, sources, (ROOT / "requirements.lock").read_bytes()
+    recipes = ROOT / "requirements.lock", Path(__file__).with_name("explore_page.py")
+    inputs = command, sources, [file.read_bytes() for file in recipes]
     page = WORK / "pages" / hashlib.sha256(repr(inputs).encode()).hexdigest()[:16] / name
     if not page.exists():
         page.parent.mkdir(parents=True, exist_ok=True)
         with report_time(name):
-            _run(ROOT / ".venv/bin/journeysim", command, "-o", page)
+            _run(sys.executable, "-m", *command, "-o", page)
     if page.stat().st_size >= max_bytes:
         sys.exit(f"{name} is too large to send by email: {page.stat().st_size} bytes")
     shutil.copy(page, FOLDER)
