@@ -14,7 +14,7 @@ from hypothesis import settings
 
 from tests.support.shortcuts import shorten_holdout, skip_long_horizon
 
-pytest_plugins = ["tests.support.machine"]
+pytest_plugins = ["tests.support.machine", "tests.support.tiers"]
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -54,11 +54,8 @@ def pytest_make_collect_report(collector):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark `claims` tests as slow, so that `-m "not slow"` also skips them."""
-    items.sort(key=lambda item: item.path)  # all workers must list the same order
-    for item in items:
-        if item.get_closest_marker("claims"):
-            item.add_marker(pytest.mark.slow)
+    """Give all workers the same order."""
+    items.sort(key=lambda item: item.path)
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -23,7 +23,8 @@ def test_laws_hold(family):
 
 
 @pytest.mark.claims
-def test_laws_hold_on_ten_seeds(family):
+@pytest.mark.parametrize("seeds", [3, pytest.param(10, marks=pytest.mark.night)])
+def test_laws_hold_on_several_seeds(family, seeds):
     """Reversal may miss once, because both baselines are calibrated to the same churn."""
-    breaches = [breach for seed in range(1, 11) for breach in list_breaches(family, seed)]
+    breaches = [breach for seed in range(1, seeds + 1) for breach in list_breaches(family, seed)]
     assert [name for name, _, _ in breaches] in ([], ["reversal: wait"]), breaches

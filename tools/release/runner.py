@@ -1,195 +1,128 @@
-"""Run the parts of checks side by side, one on each core, and keep each result as soon as it is known."""
+"""Run checks side by side, one on each core, and report each result as soon as it is known."""
 
 from __future__ import annotations
 
-import hashlib
-import json
 import os
-import re
-import shlex
 import signal
 import subprocess
 import time
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from journeysim.utils.files import write_json
-
-RESULTS_FILE = Path("tools/release/results.json")
-"""The latest result of each part. It is committed, so that another checkout can resume."""
-TIME_LIMIT_S = 2 * 3600
-"""A part that takes longer is assumed to hang, and fails."""
+LOGS_FOLDER = Path("build/release")
 _GRACE_S = 10
 _POLL_S = 0.05
 _MAKE_VARIABLES = ("MAKEFLAGS", "MAKEOVERRIDES", "ARGS", "PLATFORMS")
-"""Variables through which our own arguments would reach the `make` of a part."""
+"""Variables through which our own arguments would reach the `make` of a check."""
 
 
 @dataclass(frozen=True)
-class Result:
-    """The outcome of a part that has ended."""
+class Check:
+    """A shell command that must succeed."""
 
-    passed: bool
-    seconds: float
-    code: str  # identifies the command and the files that it ran on
-
-
-def read_results() -> dict[str, Result]:
-    """Return the saved results by the titles of their parts."""
-    saved = json.loads(RESULTS_FILE.read_bytes()) if RESULTS_FILE.exists() else {}
-    return {title: Result(**result) for title, result in saved.items()}
-
-
-def save_results(results: dict[str, Result]) -> None:
-    """Replace the saved results."""
-    write_json(RESULTS_FILE, {title: asdict(results[title]) for title in sorted(results)})
-
-
-@dataclass(frozen=True)
-class Part:
-    """One command of a check, which is the most work that an interruption can lose on a core."""
-
-    check: str
     name: str
-    command: tuple[str, ...]
-    folder: Path  # for the log; each version of the code has its own
-    needs: str = ""  # a check that builds what this one tests
+    command: str
+    needs: str = ""  # an earlier check, which builds what this one uses
     is_alone: bool = False  # whether it measures speed, and so needs all cores to itself
-
-    @property
-    def title(self) -> str:
-        """The names of the check and of the part."""
-        return f"{self.check} {self.name}".strip()
-
-    @property
-    def code(self) -> str:
-        """A digest of the command and of the version of the code."""
-        return hashlib.sha256(shlex.join([self.folder.name, *self.command]).encode()).hexdigest()[:12]
+    time_limit_h: float = 1.5  # after which it is assumed to hang, and fails
 
     @property
     def log(self) -> Path:
         """The file with the command's output."""
-        return self.folder / (re.sub(r"\W+", "-", self.title) + ".log")
-
-    def read_result(self) -> Result | None:
-        """Return the saved result, if there is one for this version of the code."""
-        result = read_results().get(self.title)
-        return result if result and result.code == self.code else None
-
-    def has_passed(self) -> bool:
-        """Return whether the saved result is a success."""
-        result = self.read_result()
-        return result is not None and result.passed
+        return LOGS_FOLDER / f"{self.name}.log"
 
 
 @dataclass
 class _Job:
-    part: Part
+    check: Check
     cores: Collection[int]
     process: subprocess.Popen[bytes]
-    began: float = field(default_factory=time.monotonic)
+    began_s: float = field(default_factory=time.monotonic)
 
     def stop(self) -> None:
         """End the command and its children, after giving them a chance to clean up."""
-        for number in (signal.SIGINT, signal.SIGKILL):
-            with suppress(ProcessLookupError, subprocess.TimeoutExpired):
-                os.killpg(self.process.pid, number)
-                self.process.wait(_GRACE_S)
+        with suppress(ProcessLookupError):  # all have ended
+            os.killpg(self.process.pid, signal.SIGINT)
+            for _ in range(round(_GRACE_S / _POLL_S)):
+                time.sleep(_POLL_S)
+                self.process.poll()
+                os.killpg(self.process.pid, 0)
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
 
 
-@dataclass
 class Runner:
-    """A scheduler for the parts that have not passed yet."""
+    """A scheduler that starts checks in order, and carries on after failures."""
 
-    parts: Sequence[Part]
-    cores: Sequence[int]
-    is_current: Callable[[Part], bool]  # whether the code is still that of the part's folder
-    _jobs: list[_Job] = field(default_factory=list)
+    def __init__(self, checks: Sequence[Check], cores: Sequence[int]) -> None:
+        self._cores = cores
+        self._waiting = list(checks)
+        self._jobs: list[_Job] = []
+        self._passed: set[str] = set()
+        self._rows = {check.name: _format_row(check.name, "not run", 0) for check in checks}
 
-    def run(self) -> None:
-        """Run all parts that can run, in order, and carry on after failures."""
-        self._forget_missing_builds()
-        unfinished = [part for part in self.parts if not part.has_passed()]
-        # Failures are repeated last, so that they cannot use up every sitting.
-        waiting = sorted(unfinished, key=lambda part: part.read_result() is not None)
+    def run(self) -> bool:
+        """Run the checks, print their table even if interrupted, and return whether all have passed."""
+        began_s = time.monotonic()
         try:
-            self._start_ready_parts(waiting)
-            while self._jobs:
-                self._record(self._wait_for_job())
-                self._start_ready_parts(waiting)
+            with suppress(KeyboardInterrupt):
+                self._start_ready_checks()
+                while self._jobs:
+                    time.sleep(_POLL_S)
+                    self._collect_results()
+                    self._start_ready_checks()
         finally:
             for job in self._jobs:
                 job.stop()
+        for job in list(self._jobs):
+            self._record(job, "stopped")
+        total = _format_row("total", f"{len(self._passed)} of {len(self._rows)}", time.monotonic() - began_s)
+        print(f"\n{'check':14}{'result':10}{'min:s':>7}", *self._rows.values(), total, sep="\n")
+        return self._passed == self._rows.keys()
 
-    def _forget_missing_builds(self) -> None:
-        """Repeat the checks that ran in another checkout, if what they built there is still needed."""
-        needed = {part.needs for part in self.parts if not part.has_passed()}
-        missing = {part.title for part in self.parts if part.check in needed and not part.log.exists()}
-        save_results({title: result for title, result in read_results().items() if title not in missing})
-
-    def _start_ready_parts(self, waiting: list[Part]) -> None:
-        for part in list(waiting):
-            if not all(other.has_passed() for other in self.parts if other.check == part.needs):
-                continue
-            free = [core for core in self.cores if all(core not in job.cores for job in self._jobs)]
-            if not free or (part.is_alone and self._jobs):
+    def _start_ready_checks(self) -> None:
+        for check in [each for each in self._waiting if not each.needs or each.needs in self._passed]:
+            free = [core for core in self._cores if all(core not in job.cores for job in self._jobs)]
+            if not free or (check.is_alone and self._jobs):
                 return
-            waiting.remove(part)
-            if self.is_current(part):
-                self._start(part, free if part.is_alone else free[:1])
+            self._waiting.remove(check)
+            self._start(check, free if check.is_alone else free[:1])
 
-    def _start(self, part: Part, cores: Collection[int]) -> None:
-        print(f"started  {part.title}", flush=True)
-        part.folder.mkdir(parents=True, exist_ok=True)
+    def _start(self, check: Check, cores: Collection[int]) -> None:
+        print(f"{check.name:14}started", flush=True)
         environment = {name: value for name, value in os.environ.items() if name not in _MAKE_VARIABLES}
-        with part.log.open("wb") as log:
+        with check.log.open("wb") as log:
             process = subprocess.Popen(
-                ["taskset", "--cpu-list", ",".join(map(str, cores)), *part.command],
+                ["taskset", "--cpu-list", ",".join(map(str, cores)), "sh", "-xc", check.command],
                 env=environment | {"WORKERS": str(len(cores)), "PYTHONUNBUFFERED": "1"},
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 process_group=0,
             )
-            self._jobs.append(_Job(part, cores, process))
+            self._jobs.append(_Job(check, cores, process))
 
-    def _wait_for_job(self) -> _Job:
-        while True:
-            for job in self._jobs:
-                if time.monotonic() - job.began > TIME_LIMIT_S:
-                    job.stop()
-                if job.process.poll() is not None:
-                    self._jobs.remove(job)
-                    return job
-            time.sleep(_POLL_S)
+    def _collect_results(self) -> None:
+        for job in list(self._jobs):
+            if job.process.poll() is not None:
+                self._record(job, "FAILED" if job.process.returncode else "passed")
+            elif time.monotonic() - job.began_s > 3600 * job.check.time_limit_h:
+                job.stop()
+                self._record(job, "TIMED OUT")
 
-    def _record(self, job: _Job) -> None:
-        part, seconds = job.part, time.monotonic() - job.began
-        if not self.is_current(part):
-            print(f"ignored  {part.title} (the code has changed)", flush=True)
-            return
-        passed = job.process.returncode == 0 and seconds <= TIME_LIMIT_S
-        save_results(read_results() | {part.title: Result(passed, round(seconds), part.code)})
-        print(f"{'passed' if passed else 'FAILED'}   {part.title}", flush=True)
-
-
-def format_table(parts: Sequence[Part]) -> str:
-    """Return each check's result and the time of its parts over all sittings, and the logs of failures."""
-    checks = dict.fromkeys(part.check for part in parts)
-    lines = [f"{'check':14}{'result':12}{'parts passed':>12}{'min:s':>9}"]
-    lines += [_format_row(check, [part for part in parts if part.check == check]) for check in checks]
-    lines.append(_format_row("total", parts))
-    lines += [f"See {part.log}" for part in parts if part.read_result() and not part.has_passed()]
-    return "\n".join(lines)
+    def _record(self, job: _Job, result: str) -> None:
+        self._jobs.remove(job)
+        name = job.check.name
+        self._rows[name] = _format_row(name, result, time.monotonic() - job.began_s)
+        if result == "passed":
+            self._passed.add(name)
+        else:
+            self._rows[name] += f"  see {job.check.log}"
+        print(self._rows[name], flush=True)
 
 
-def _format_row(name: str, parts: Sequence[Part]) -> str:
-    results = [result for part in parts if (result := part.read_result())]
-    passed = sum(result.passed for result in results)
-    verdict = "passed" if passed == len(parts) else "unfinished"
-    if passed < len(results):
-        verdict = "FAILED"
-    minutes, seconds = divmod(round(sum(result.seconds for result in results)), 60)
-    return f"{name:14}{verdict:12}{f'{passed} of {len(parts)}':>12}{minutes:6}:{seconds:02}"
+def _format_row(name: str, result: str, duration_s: float) -> str:
+    minutes, seconds = divmod(round(duration_s), 60)
+    return f"{name:14}{result:10}{minutes:4}:{seconds:02}"
