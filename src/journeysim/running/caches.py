@@ -11,6 +11,7 @@ import re
 import shutil
 import sys
 import threading
+import time
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,8 @@ from uuid import uuid4
 DEFAULT_LIMIT_MB = 1000
 _MIN_FREE_BYTES = 10**9
 """The disk space that the cache leaves free, so that it never keeps a run from being saved."""
+_MAX_UNUSED_S = 14 * 24 * 3600
+"""The time after which an unused entry is removed, as those of earlier versions then are."""
 _ENTRY_NAME = re.compile(r"[0-9a-f]{64}-[\d-]+\.npy(\.[0-9a-f]{32})?")
 """The name of an entry, or of one that is being written. No other file is ever deleted."""
 
@@ -92,7 +95,7 @@ def _drop_oldest(folder: Path, room: int) -> None:
             entries += [(path.stat(), path)] if _ENTRY_NAME.fullmatch(path.name) else []
     for status, path in sorted(entries, key=lambda entry: -entry[0].st_mtime_ns):
         room -= status.st_size
-        if room < 0:
+        if room < 0 or time.time() - status.st_mtime > _MAX_UNUSED_S:
             path.unlink(missing_ok=True)
 
 

@@ -5,8 +5,10 @@ import io
 import os
 import random
 import shutil
+import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -16,6 +18,9 @@ from tests.support.commands import journeysim as command
 import journeysim
 from journeysim.market.projection import replication
 from journeysim.market.projection.archive import read_archive, write_archive
+from journeysim.market.projection.shared_month import SharedMonth
+from journeysim.market.projection.stored_baseline import StoredBaseline
+from journeysim.market.projection.talk_log import replay_talk
 from journeysim.running import caches, earlier_results, option_keys, tasks
 
 JOURNEY = {
@@ -289,11 +294,64 @@ def test_the_oldest_entries_make_room(cache, tmp_path, monkeypatch):
     for key in keys[:2]:
         cache.put(key, content, len(content))
     for path in (tmp_path / "cache").iterdir():
-        os.utime(path, (0, 0))
+        os.utime(path, (time.time() - 60,) * 2)
     assert cache.get(keys[0]).startswith(content)
     cache.put(keys[2], content, len(content))
     assert [cache.get(key) is not None for key in keys] == [True, False, True]
     assert (tmp_path / "cache" / "mine.npy").exists()
+
+
+def test_entries_unused_for_two_weeks_are_removed_although_there_is_room(tmp_path):
+    (tmp_path / "cache").mkdir()
+    ages = {f"{'a' * 64}-0-24.npy": 15, f"{'b' * 64}-0-24.npy": 13, "mine.npy": 15}
+    for name, days in ages.items():
+        (tmp_path / "cache" / name).touch()
+        os.utime(tmp_path / "cache" / name, (time.time() - days * 86_400,) * 2)
+    caches.FolderCache().put(f"{'c' * 64}-0-24", b"new", 3)
+    assert [(tmp_path / "cache" / name).exists() for name in ages] == [False, True, True]
+
+
+@pytest.mark.slow
+def test_a_replication_of_the_main_example_takes_little_room(tmp_path):
+    scenario = journeysim.load_scenario("lunch-hour")
+    run(replace(scenario, options=scenario.options[:1]), replications=1, out=tmp_path / "runs")
+    assert 0 < sum(path.stat().st_size for path in tmp_path.glob("cache/*")) < 70e6 / 16
+
+
+def test_replayed_talk_restores_every_opinion(monkeypatch):
+    snapshots, stored = [], []
+    take = SharedMonth.get_baseline_reputation
+    monkeypatch.setattr(
+        SharedMonth, "get_baseline_reputation", lambda month: snapshots.append(take(month)) or snapshots[-1]
+    )
+    monkeypatch.setattr(StoredBaseline, "to_bytes", lambda baseline, _: stored.append(baseline))
+    news = {"date": "2027-01-10", "story": "bad", "reach": 50, "severity": 0.3}
+    rivals = {"Old": {"share": 0.5}, "New": {"opens": "2027-02-01"}}
+    market = {
+        "months": 4,
+        "events": {"Video": news},
+        "rivals": rivals,
+        "word_of_mouth": {"reviews": {"rating": 4}},
+    }
+    run(build({}, market), replications=1)
+    replayed = [month for each in stored for month in replay_talk(each.warm.option_state.state, each.talk)]
+    assert len(replayed) >= 4
+    np.testing.assert_equal([*map(vars, replayed)], [*map(vars, snapshots)])
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        [True, False],
+        *([0, edge] for edge in (-128, -129, 127, 128, 32_768, 65_535, 65_536, -(2**31), 2**31)),
+        [0.0, 0.0, 0.0, -0.0, np.nan, np.inf, 0.1],
+    ],
+)
+def test_packed_arrays_keep_every_bit(values):
+    grid = np.resize(values, (31, 43))
+    arrays = [grid, grid.T, grid[:, ::2]]
+    for written, read in zip(arrays, read_archive(write_archive(arrays, None), None), strict=True):
+        assert (read.dtype, read.shape, read.tobytes()) == (written.dtype, written.shape, written.tobytes())
 
 
 def test_concurrent_writers_leave_only_whole_entries(monkeypatch):
