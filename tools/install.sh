@@ -120,8 +120,7 @@ install_with_uv() {
 compile_library() {
     "$venv/bin/python" -c 'import runpy
 build = runpy.run_path("src/journeysim/compiled/build.py")
-library = build["get_library_path"]()
-library.exists() or build["compile_library"](library)'
+build["compile_variants"](build["get_library_path"]())'
 }
 if [ "$lock" = requirements.lock ]; then
     compile_library >/dev/null 2>&1 &

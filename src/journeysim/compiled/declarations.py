@@ -18,7 +18,7 @@ _QUALIFIER = re.compile(r"\b(?:const|restrict|volatile)\b")
 _DECLARATOR = re.compile(r"(?P<base>[^*()]*?)(?P<stars>[* ]*)\b(?P<name>[A-Za-z_]\w*) ?(?P<suffix>[\[:].*)?")
 _STRUCT = re.compile(r"typedef\s+struct\s*\w*\s*\{([^{}]*)\}\s*(\w+)\s*;")
 _ARRAY_TYPEDEF = re.compile(r"typedef\s+(\w+)\s+(\w+)\s*\[[^\]]*\]\s*;")
-_FUNCTION = re.compile(r"(EXPORT|typedef)\s+(?:VECTORISED\s+)?(\w+[\s*]+)(\w+)\s*\(([^()]*)\)\s*[{;]")
+_FUNCTION = re.compile(r"(EXPORT|typedef)\s+(\w+[\s*]+)(\w+)\s*\(([^()]*)\)\s*[{;]")
 
 
 class CSignature(NamedTuple):

@@ -10,7 +10,7 @@ static inline double blend_opinion(double reputation, double experience) {
     return isnan(experience) ? reputation : (reputation + experience) / 2.0;
 }
 
-EXPORT VECTORISED void compute_opinions(
+EXPORT void compute_opinions(
     double *restrict opinion, const double *restrict reputation, const double *restrict experience, int64_t size) {
     for (int64_t i = 0; i < size; i++) opinion[i] = blend_opinion(reputation[i], experience[i]);
 }
@@ -27,7 +27,7 @@ static inline double sum_block(const double *numbers, int64_t size) {
 
 /* Adds, for a block of `size` out of all `people`, the probability of thinking that each bank serves best. The model
  * is a logit over the available banks and a "none" alternative with utility 0. */
-VECTORISED static void add_preferences(
+static void add_preferences(
     double *restrict preferred, const double *restrict opinion, const double *restrict image,
     const uint8_t *restrict is_available, double reputation_weight, int64_t size, int64_t people, int64_t banks) {
     double largest[BLOCK] = {0.0}, total[BLOCK], probability[BLOCK] = {0.0};
@@ -70,7 +70,7 @@ typedef struct {
 
 /* Adds a block's expected inflow to each bank, from switchers and from newcomers. `inflow` and `factor` have a
  * stride of `segments` between banks. */
-VECTORISED static void add_expected_choices(
+static void add_expected_choices(
     double *restrict inflow, const double *factor, const ChooserBlock *in, int64_t segments) {
     double as_newcomer[BLOCK], as_leaver[BLOCK];
     double total[BLOCK] = {0.0}, own_weight[BLOCK] = {0.0}, person_inflow[BLOCK] = {0.0};

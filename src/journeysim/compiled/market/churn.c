@@ -41,7 +41,7 @@ EXPORT int64_t compute_churn_contagion(
     return 0;
 }
 
-VECTORISED void compute_bank_weights(
+void compute_bank_weights(
     double *restrict weight, const double *restrict opinion, const BankAttraction *in, int64_t bank, int64_t size) {
     const double reputation_weight = in->reputation_weight, image = in->image[bank], limit = in->limit;
     for (int64_t i = 0; i < size; i++) weight[i] = clamp(reputation_weight * (opinion[i] + image), limit);
@@ -50,7 +50,7 @@ VECTORISED void compute_bank_weights(
 
 /* Computes the pull of rival banks on a block of people: the log of the summed weights of the other banks that
  * accept customers, or -INFINITY if there are none. Also fills `weight`. */
-VECTORISED static void compute_block_pull(
+static void compute_block_pull(
     double *restrict rival_pull, Row *restrict weight, const BankAttraction *in, const int64_t *restrict current_bank,
     int64_t begin, int64_t size) {
     Row total = {0.0};
@@ -91,7 +91,7 @@ static void look_up_banks(
         for (int64_t i = 0; i < size; i++) factor[i] *= in.propensity[begin + i];
 }
 
-VECTORISED void compute_block_hazards(
+void compute_block_hazards(
     Row *restrict hazard, Row *restrict weight, const HazardInputs *hazard_inputs, const BankAttraction *banks,
     int64_t begin, int64_t size) {
     const HazardInputs in = *hazard_inputs;

@@ -47,7 +47,7 @@ typedef struct {
 } Probabilities;
 
 /* Competing risks: converts the hazards in `churn` to the probabilities of leaving for each reason. */
-VECTORISED static void convert_hazards(
+static void convert_hazards(
     Row *restrict churn, double *restrict switches, double *restrict is_replaced, int64_t size) {
     Row total, factor;
     for (int64_t i = 0; i < size; i++) {
@@ -94,7 +94,7 @@ static void weigh_experience(Probabilities *p, const BankAttraction *banks, cons
 }
 
 /* Converts weights by bank to choice probabilities (a mixture of logits), using each person's `row` of the tables. */
-VECTORISED static void normalise_weights(
+static void normalise_weights(
     Row *restrict choice, const ChoiceInputs *in, const int64_t *restrict row, int64_t banks, int64_t size) {
     const double *restrict factor = in->factor, *restrict other_criteria = in->other_criteria;
     Row total = {0.0};
@@ -211,7 +211,7 @@ static void add_expected_moves(
 }
 
 /* Flags the people who have heard good of our bank, and better than of any other bank that they can choose. */
-VECTORISED static void flag_recommended(
+static void flag_recommended(
     double *restrict as_leaver, double *restrict as_newcomer, const Probabilities *p, const int64_t *restrict own_bank,
     const BankAttraction *banks, const double *rating) {
     const double *restrict ours = banks->reputation + p->begin;
@@ -229,7 +229,7 @@ VECTORISED static void flag_recommended(
 }
 
 /* Splits the probabilities of joining us by the way of choosing, for leavers or for newcomers. */
-VECTORISED static void split_joins(
+static void split_joins(
     Row *restrict part, const double *moves, const double *picks_us, const double *recruited,
     const double *is_recommended, const int64_t *row, const ChoiceInputs *in, int64_t count) {
     const double *restrict other_criteria = in->other_criteria + OURS, *restrict by_size = in->by_size + OURS;

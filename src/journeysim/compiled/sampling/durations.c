@@ -197,7 +197,7 @@ EXPORT void fill_quantile_minutes(
 }
 
 /* Computes standard normal quantiles in bulk: the central approximation for all, then a correction of the tails. */
-EXPORT VECTORISED void fill_normal_deviates(
+EXPORT void fill_normal_deviates(
     double *restrict out, const double *restrict p, int64_t size) {
     enum { BATCH_SIZE = 256 };
     double x[BATCH_SIZE], log_of_x[BATCH_SIZE];
