@@ -455,8 +455,10 @@ def wrap_lines(
 
 
 def _break_lines(text: str, width: float, measure: Callable[[str], float]) -> list[str]:
-    lines = [""]
-    for piece in _split_at_break_points(strip_invisible(text)):
+    lines, pieces = [""], [*_split_at_break_points(strip_invisible(text))]
+    if (whole := "".join(pieces).strip()) and measure(whole) <= width:
+        return [whole]  # which saves measuring it word by word
+    for piece in pieces:
         if lines[-1].strip() and measure((lines[-1] + piece).rstrip()) > width:
             lines.append("")
         lines[-1] = (lines[-1] + piece).lstrip()

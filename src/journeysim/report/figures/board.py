@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from functools import cache
 from typing import Any
 
 import numpy as np
@@ -24,6 +25,7 @@ STRONG: Mapping[str, Any] = {"color": OPTION_COLOUR, "weight": "bold"}
 WIDTH, HEIGHT, MARGIN = 16.0, 9.0, 0.4
 _FOOTER, BANNER, LEGEND, _TITLE = 0.36, 6.85, 7.5, 8.35
 """The heights of the picture's bands."""
+_MEASURING_SIZE = 100
 
 
 class Board:
@@ -37,11 +39,14 @@ class Board:
     ) -> float:
         """Write a text within a width and a number of lines, and return the width that it takes."""
         style = {"color": SOFT, "ha": "center", "va": "center", "weight": "normal"} | style
-        font = make_font(list_font_families(text), weight=style.pop("weight"))
+        font = make_font(list_font_families(text), _MEASURING_SIZE, style.pop("weight"))
+
+        @cache
+        def measure_once(line: str) -> float:
+            return text_to_path.get_text_width_height_descent(line, font, ismath=False)[0]
 
         def measure(line: str) -> float:
-            font.set_size(size)
-            return text_to_path.get_text_width_height_descent(line, font, ismath=False)[0] / 72
+            return measure_once(line) * (size / _MEASURING_SIZE) / 72
 
         parts, room = text.split("\n"), width if lines == 1 else 0.85 * width * lines
         room = (

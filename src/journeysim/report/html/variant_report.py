@@ -5,9 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from itertools import islice
-from typing import Any
-
-from xlsxwriter import Workbook
+from typing import TYPE_CHECKING, Any
 
 from journeysim.answer import VariantComparison, recommend_option
 from journeysim.journey import Document, adopt_names
@@ -15,6 +13,9 @@ from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
 from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs
+
+if TYPE_CHECKING:
+    from xlsxwriter import Workbook
 
 _MAX_VALUE_LENGTH = 120
 
