@@ -115,7 +115,7 @@ def test_make_run_has_a_time_limit_under_a_minute(root: Path) -> None:
         capture_output=True,
         text=True,
     )
-    (limit,) = re.findall(r"journeysim run scenarios/lunch-hour\.yaml --time-limit (\d+)s", done.stdout)
+    (limit,) = re.findall(r"journeysim run scenarios/advisers-help\.yaml --time-limit (\d+)s", done.stdout)
     assert int(limit) < 60
 
 
