@@ -156,16 +156,16 @@ def _normalise_name(name: str) -> str:
 
 _BEFORE_CODE = re.compile(r"""(?:--[a-z-]+ ['"]?|[a-z_]\.|=)$""")
 _AFTER_CODE = re.compile(r"\.[a-z_{]|=")
-_HAN, _LATIN = "[\u4e00-\u9fff]", "[A-Za-z\u00c0-\u024f]"
-_SCRIPT_CHANGE = re.compile(rf"{_HAN}\0[\d ]*{_LATIN}|{_LATIN}[\d )]*\0{_HAN}")
-"""A Chinese character and a name in Latin letters, such as ``Desk 2``, that meet at a null character."""
+_HAN, _SET_OFF = "[\u4e00-\u9fff]", r"(?:[A-Za-z\u00c0-\u024f]|\d\d[-:]\d\d)"
+_SCRIPT_CHANGE = re.compile(rf"{_HAN}\0[\d ]*{_SET_OFF}|{_SET_OFF}[\d )]*\0{_HAN}")
+"""A Chinese character that meets a date, a time or a name such as ``Desk 2`` at a null character."""
 
 
 class LabelledTemplate(str):
     """A message template that replaces identifiers with their display labels when it is formatted.
 
     A name stays unchanged where users must type it, as in ``--option {name}`` or ``staff.{group}.count``.
-    A name in Latin letters is set off from Chinese text by spaces. To build an identifier, which must get
+    Dates, times and Latin names are set off from Chinese text by spaces. To build an identifier, which gets
     neither labels nor spaces, call ``str.format(template, ...)``.
     """
 
@@ -196,5 +196,5 @@ class LabelledTemplate(str):
 
 
 def _join_scripts(left: str, right: str) -> str:
-    """Join two texts, with a space if Chinese meets Latin letters there."""
+    """Join two texts, with a space if Chinese meets Latin letters, a date or a time there."""
     return left + " " * bool(_SCRIPT_CHANGE.search(f"{left[-12:]}\0{right[:12]}")) + right

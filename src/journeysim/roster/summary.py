@@ -104,11 +104,11 @@ def _describe_back_office(staffing: Staffing) -> Iterator[str]:
 
 def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
     """Yield a sentence that reports any hours that are paid but not scheduled."""
-    today, proposed = map(round, staffing.unplanned_hours)
+    today, proposed = staffing.unplanned_hours
     if not staffing.ill and (today or proposed):
         yield _(
             "{found} contracted hours are paid but not scheduled, compared with {today} in today's roster"
-        ).format(found=proposed, today=today)
+        ).format(found=f"{proposed:g}", today=f"{today:g}")
 
 
 def _describe_basis(staffing: Staffing) -> Iterator[str]:

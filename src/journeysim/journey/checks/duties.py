@@ -286,14 +286,13 @@ def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
     first = find_week_start(dates[:1])
     week = [day for day in dates if day < first + _WEEK]
     work_by_date = collect_work_by_name(journey, add_closed_workdays(journey, week))
-    return sum(
-        max(
-            _compute_contract_week(journey, name, first, week)[1]
-            - _sum_planned_hours(work_by_date, name, work_by_date),
-            0.0,
-        )
+    shortfalls = (
+        _compute_contract_week(journey, name, first, week)[1]
+        - _sum_planned_hours(work_by_date, name, work_by_date)
         for name in journey.people
     )
+    # Each is rounded as in `find_roster_violations`, so that the listed hours add up to this total.
+    return round(sum(max(round(hours, 2), 0.0) for hours in shortfalls), 2)
 
 
 def _sum_planned_hours(work_by_date: WorkByName, name: str, dates: Iterable[date]) -> float:
@@ -333,7 +332,7 @@ def find_roster_violations(
         due = compute_work_due(journey, name, first, dates, work_by_date)[1]
         # A shortfall from an earlier week was already reported for that week.
         due = min(due, _compute_contract_week(journey, name, first, dates)[1])
-        missing = round(due - _sum_planned_hours(work_by_date, name, workdays))
+        missing = round(due - _sum_planned_hours(work_by_date, name, workdays), 2)
         violations += [RosterViolation("hours", "", missing, name)] if missing > 0 else []
     return tuple(sorted(violations))
 
