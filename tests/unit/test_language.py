@@ -346,3 +346,9 @@ def test_latin_names_are_set_off_from_chinese_by_spaces(name, expected):
     with use_language("zh"):
         assert _(sentence).format(place=name) == translate_lazy(lazy_format(sentence, place=name)) == expected
         assert str.format(_(sentence), place=name) == f"缩短{name}的办理时间"
+
+
+def test_chinese_does_not_call_every_success_a_sale() -> None:
+    package = ROOT / "src/journeysim"
+    files = [package / "metrics.yaml", *package.glob("language/zh/*.po")]
+    assert [file.name for file in files if "成交" in file.read_text(encoding="utf-8")] == []

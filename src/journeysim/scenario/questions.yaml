@@ -34,10 +34,10 @@
 - {en: [contacts per case], zh: [联系次数], figures: [contacts_per_case]}
 - {en: [status enquiries, status calls], zh: [进度查询], figures: [status_enquiries_per_day]}
 - {en: [drop-outs, drop-out, drop-off, lost cases], zh: [中途流失], figures: [drop_out_fraction]}
-- {en: [successes, successful cases], zh: [成交数, 成交量, 成交], figures: [successes_per_year, successes_per_day]}
-- {en: [success rate, conversion], zh: [成交率, 成功率, 转化率], figures: [success_fraction]}
+- {en: [successes, successful cases], zh: [成功办结数, 成交数, 成交量, 成交], figures: [successes_per_year, successes_per_day]}
+- {en: [success rate, conversion], zh: [成功率, 成交率, 转化率], figures: [success_fraction]}
 - en: [successes in time, successes on time]
-  zh: [按时成交, 按时成功]
+  zh: [按时成功, 按时成交]
   figures: [successes_in_time_fraction]
 - en: [in time, on time, closed in time, promises kept]
   zh: [按时办结, 按时]
@@ -72,7 +72,7 @@
 - {en: [lifetime value, clv], zh: [终身价值], figures: [customer_lifetime_value]}
 - {en: [value lost, money lost, lost value], zh: [流失价值], figures: [value_lost]}
 - {en: [cost per abandonment, cost of a walk-out], zh: [弃号损失], figures: [cost_per_abandonment]}
-- {en: [cost per success], zh: [每笔成交成本], figures: [cost_per_success]}
+- {en: [cost per success], zh: [每笔成功业务的成本, 每笔成交成本], figures: [cost_per_success]}
 - {en: [cost per visit, cost per contact], zh: [每人次成本, 单次成本], figures: [cost_per_visit]}
 - {en: [margin], zh: [客户利润], figures: [margin_per_year]}
 - {en: [profit], zh: [利润], figures: [net_value_per_year, net_value_per_day]}
