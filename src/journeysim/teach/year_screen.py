@@ -122,7 +122,7 @@ def fill_year_placeholders(text: str, year: YearProjection) -> str | None:
     return PLACEHOLDER.sub(format_placeholder, text)
 
 
-def round_count(value: float, digits: int = 2) -> int:
+def round_count(value: float, digits: int) -> int:
     """Round a count to a whole number with few significant digits, such as 7, 120 or -1,300."""
     step: int = 10 ** max(0, len(f"{abs(value):.0f}") - digits)
     return floor(abs(value) / step + 0.5) * step * (-1 if value < 0 else 1)
@@ -139,7 +139,7 @@ def generate_guesses(answer: float | None, right: int | None, maximum: int) -> t
     right : the position of the result among the guesses, from 1; None for no guesses. The nearest other
         position is used if a guess would be below 1 or above ``maximum``.
     """
-    if right is None or answer is None or not round_count(answer):
+    if right is None or answer is None or not round(answer):
         return ()
     values = {step: answer * _GUESS_RATIO**step for step in range(1 - MAX_GUESSES, MAX_GUESSES)}
     possible = [step for step, value in values.items() if step == 0 or 1 <= value <= maximum]
@@ -151,10 +151,10 @@ def generate_guesses(answer: float | None, right: int | None, maximum: int) -> t
 
 def _round_like(guess: float, answer: float) -> int:
     """Make a guess exactly as round as the answer, which would otherwise stand out: 21 beside 79, not 20."""
-    rough, fine = round_count(guess, 1), round_count(guess)
-    if round_count(answer, 1) == round_count(answer):
-        return rough
-    return fine + int(10 ** (len(str(fine)) - 2)) * (fine == rough)
+    digits = min(len(str(round(answer)).rstrip("0")), len(str(round(guess))))
+    rounded = round_count(round(guess), digits)
+    step: int = 10 ** (len(str(rounded)) - digits)
+    return rounded + step * (rounded // step % 10 == 0)
 
 
 def find_nearest_guess(guesses: Sequence[int], answer: float | None) -> int:

@@ -18,7 +18,7 @@ from journeysim import load_scenario, run, what_if
 from journeysim.scenario import compute_run_id
 from journeysim.teach import Lesson, LessonPage, add_translations, load_lesson, load_lessons, year_projection
 from journeysim.teach.year_projection import SAVED_YEARS_FILE, project_years
-from journeysim.teach.year_screen import build_year_data, find_nearest_guess, generate_guesses, round_count
+from journeysim.teach.year_screen import build_year_data, find_nearest_guess, generate_guesses
 
 MARKET = {"customers": 300, "months": 2, "warm_up_months": 1}
 
@@ -100,11 +100,12 @@ def test_year_is_simulated_once_for_all_languages_and_replaces_an_outdated_one(
 @pytest.mark.parametrize("right", [1, 2, 3, 4])
 def test_generated_guesses_contain_the_answer_and_are_possible(right: int) -> None:
     assert generate_guesses(100, right, 12_000).index(100) == right - 1
-    for answer in (0.6, 1, 2.4, 37, 79, 80, 228, 996, 5000, 11_000):
+    for answer in (0.6, 1, 2.4, 2.5, 37, 79, 80, 163, 228, 996, 5000, 11_000):
         guesses = generate_guesses(answer, right, 12_000)
         assert len(guesses) == 4
-        assert guesses[find_nearest_guess(guesses, answer) - 1] == round_count(answer)
-        assert len({len(str(guess).rstrip("0")) for guess in guesses if guess >= 10}) == 1
+        assert guesses[find_nearest_guess(guesses, answer) - 1] == round(answer)
+        digits = len(str(round(answer)).rstrip("0"))
+        assert all(len(text.rstrip("0")) == min(digits, len(text)) for text in map(str, guesses))
         assert all(1 <= low < high / 1.9 and high <= 12_000 for low, high in pairwise(guesses))
     assert generate_guesses(None, right, 12_000) == generate_guesses(0.2, right, 12_000) == ()
 
@@ -151,7 +152,7 @@ def test_headline_panels_and_right_guess_show_the_same_difference(
     guesses = page.locator("#guesses button").count()
     if guesses:
         page.keyboard.press(" ")
-        assert page.inner_text("#guesses .right span") == f"✓ about {abs(round_count(gain))}"
+        assert page.inner_text("#guesses .right span") == f"✓ about {abs(gain)}"
     assert guesses == (0 if "no clear" in headline else 4)
     assert page.inner_text("#message") == f"A year like this: {headline}"
     left, right = (" ".join(each["text"] for each in panel) for panel in read_drawn_texts(page))
