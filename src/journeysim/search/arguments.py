@@ -17,6 +17,8 @@ from journeysim.scenario import Scenario, apply_arguments
 from journeysim.scenario.python_values import Changes
 from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING
 
+_VALUES_IGNORED_WARNING = 'vary: the values of a dict are ignored; write a range as "PATH=LOW..HIGH"'
+
 
 def prepare_search(
     scenario: Scenario | Journey | str | Path, changes: Changes, execution: Execution, **settings: Any
@@ -38,6 +40,14 @@ def list_settings(given: object) -> list[Any]:
     if isinstance(given, Mapping):
         return [_join_setting(name, value) for name, value in given.items()]
     return [*given] if isinstance(given, Iterable) and not isinstance(given, str) else [given]
+
+
+def list_varied(vary: Iterable[str]) -> tuple[str, ...]:
+    """Return the settings of ``vary``. A dict counts by its keys, like any other iterable of texts."""
+    settings = [vary] if isinstance(vary, str) else [*vary]
+    if isinstance(vary, Mapping) and list_settings(vary) != settings:
+        warnings.warn(_VALUES_IGNORED_WARNING, InputWarning, stacklevel=4)
+    return tuple(settings)
 
 
 def _join_setting(name: object, value: object) -> object:
