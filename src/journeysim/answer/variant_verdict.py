@@ -40,7 +40,7 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
     card, decision = Scorecard(run), decide(run)
     candidates = [
         card.baseline,
-        *(each for each in card.others if not card.definitions[each.name].compare_only),
+        *(each for each in card.others if each.name not in card.events),
     ]
     if len(candidates) == 1:
         return None
