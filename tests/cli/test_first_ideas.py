@@ -20,22 +20,20 @@ def test_bare_map_gets_two_suggested_options(cli, busy_map):
     shown = cli("run", busy_map, "--replications", "4", "--report", "--lang", "en").stdout
     assert "Small branch\nThe worst hour is from 10:00 to 11:00: " in shown
     verdict = " ".join(shown.split("\n\n")[1].split())
-    assert re.search(r'"One more of the tellers from (09:00 to 11|09:30 to 11|10:00 to 12):\d0"', verdict)
-    assert '"One more of the tellers all day"' in verdict
+    assert re.search(r'"One more teller from (09:00 to 11|09:30 to 11|10:00 to 12):\d0"', verdict)
+    assert '"One more teller all day"' in verdict
     assert "scenario" not in shown
     (folder,) = (cli.folder / "runs").iterdir()
     page = (folder / "report.html").read_text(encoding="utf-8")
     assert "The worst hour is from" in page
-    assert "One more of the tellers all day" in page
+    assert "One more teller all day" in page
     # The saved run has one option, but its report also shows the suggested options.
     assert [option["name"] for option in json.loads((folder / "result.json").read_text())["options"]] == [
         "Today"
     ]
     assert cli("report", str(folder)).returncode == 0
-    assert "One more of the tellers all day" in (folder / "report.html").read_text(encoding="utf-8")
-    assert "One more of the tellers all day" in " ".join(
-        cli("run", str(folder), "--lang", "en").stdout.split()
-    )
+    assert "One more teller all day" in (folder / "report.html").read_text(encoding="utf-8")
+    assert "One more teller all day" in " ".join(cli("run", str(folder), "--lang", "en").stdout.split())
 
 
 def test_json_output_has_no_suggested_options(cli, busy_map):
@@ -67,5 +65,5 @@ def test_single_option_scenario_keeps_its_description_without_suggestions(cli, b
     continued = cli("run", str(folder), "--replications", "3", "--lang", "en").stdout
     for answer in (shown, continued):
         assert "Our branch\nFor the annual review\n" in answer
-        assert "One more of the tellers all day" not in answer
+        assert "One more teller all day" not in answer
     assert not (folder / "ideas").exists()

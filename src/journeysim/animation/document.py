@@ -35,6 +35,7 @@ from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
 from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import resolve_option_name
 from journeysim.utils.files import check_writable_file, write_atomically
 from journeysim.utils.tones import TONES
 
@@ -109,6 +110,7 @@ def animate(
     """
     if not isinstance(given := cast("object", run), Run):
         raise TypeError(f"run: the result of journeysim.run is required, found {type(given).__name__}")
+    option = option and resolve_option_name(run.scenario, option)
     check_names(run.scenario, option, need)
     baseline = run.scenario.baseline
     if option is None:

@@ -39,6 +39,7 @@ from journeysim.scenario import (
 )
 from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
+from journeysim.scenario.scenario import resolve_option_name
 from journeysim.scenario.scenario_loader import parse_change
 from journeysim.word_of_mouth_models import MODELS
 
@@ -80,6 +81,7 @@ class Baseline:
         """Return a copy whose what-ifs start from one of `own_options`, or raise `InputError`."""
         if name is None:
             return self
+        name = resolve_option_name(self.original or self.scenario, name)
         if name not in (names := [each.name for each in self.own_options]):
             problem = "the name of one of the scenario's options is required"
             raise InputError.at("option", problem, preview_value(name), suggest_name(str(name), names))

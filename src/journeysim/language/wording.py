@@ -49,8 +49,12 @@ _PLURAL_ENDINGS = (
     (r"(s|x|z|ch|sh)", r"\1es"),
     ("", "s"),
 )
+_DEPARTMENTS = (
+    "sales|claims|loans|accounts|payments|operations|collections|services|deposits|withdrawals|transfers"
+    "|savings|mortgages|cards|securities|investments|complaints|[ei]nquiries|calls|lines"
+)
 _SINGULAR_ENDINGS = (
-    (r"(ss|us|is|ics|\b(sales|claims|loans|accounts|payments|operations|collections|services))", r"\1"),
+    (rf"(ss|us|is|(?<!mechan)ics|\b({_DEPARTMENTS}))", r"\1"),
     (r"(p)eople", r"\1erson"),
     (r"(wom|[sre]m)en", r"\1an"),
     (r"(?<=[^aeiouk])ies", "y"),

@@ -63,6 +63,7 @@ from journeysim.search import (
     unit_text,
     value_text,
 )
+from journeysim.search.budget import label_change
 from journeysim.search.findings import find_other_candidates
 from journeysim.statistics import CONFIDENCE, to_interval_tuple
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
@@ -621,7 +622,7 @@ def format_budget(result: Spending) -> str:
     money = f"\n{result.currency}" if result.currency else ""
     rows = [
         [
-            f"{step.change.name}{' *' if step.change.cost_is_assumed else ''}",
+            f"{label_change(result, step.change)}{' *' if step.change.cost_is_assumed else ''}",
             amount(step.cost - before),
             format_signed(step.gain.difference),
         ]

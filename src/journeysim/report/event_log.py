@@ -19,6 +19,7 @@ from journeysim.language import lazy_format
 from journeysim.market import OURS
 from journeysim.running import RunFolder, add_missing_step_columns
 from journeysim.scenario import Option
+from journeysim.scenario.scenario import resolve_option_name
 from journeysim.utils.units import MINUTES_PER_DAY
 
 
@@ -188,6 +189,7 @@ def find_option(run: Run, name: str | None) -> Option:
     """
     if name is None:
         return run.scenario.baseline_option
+    name = resolve_option_name(run.scenario, name)
     for option in run.scenario.options:
         if option.name == name:
             return option

@@ -21,6 +21,7 @@ from journeysim.report.drawing.formats import (
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario import Option, Scenario
+from journeysim.scenario.scenario import resolve_option_name
 from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (
@@ -48,6 +49,7 @@ def choose_options(
     InputError
         If the scenario has no such option, or both names refer to the same option.
     """
+    option, compare = (name and resolve_option_name(scenario, name) for name in (option, compare))
     by_name = {each.name: each for each in scenario.options}
     for key, name in (("option", option), ("compare", compare)):
         if name is not None and name not in by_name:

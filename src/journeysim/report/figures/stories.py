@@ -25,6 +25,7 @@ from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.scenario import Option
+from journeysim.scenario.scenario import resolve_option_name
 from journeysim.utils.tones import BETTER, WORSE
 from journeysim.utils.units import FloatArray
 
@@ -133,6 +134,7 @@ def story_spread(
 
 def _choose_story(run: Run, option: str | None, story: str | int | None) -> tuple[Option, str | int]:
     """Return the what-if option and the word-of-mouth story to plot, filling in defaults."""
+    option = option and resolve_option_name(run.scenario, option)
     options = {each.name: each for each in (run.scenario.baseline_option, *run.scenario.options)}
     if option is not None and option not in options:
         raise ValueError(
