@@ -21,7 +21,7 @@ _HIRE = re.compile(r"One more (?:of the ([^+;]+?)(?= all day| from \d)|at ([^+;]
 """The start of the names that ``search.first_ideas`` and ``search.budget`` give to an extra employee."""
 
 
-def name_staff(group: str, wording: Wording, *, is_one: bool) -> str:
+def name_staff(group: str, wording: Wording, language: str = "en", *, is_one: bool) -> str:
     """Return the words that follow a number of a group's members.
 
     >>> [name_staff(group, Wording(), is_one=False) for group in ("tellers", "teller", "counter")]
@@ -37,6 +37,8 @@ def name_staff(group: str, wording: Wording, *, is_one: bool) -> str:
         noun = Noun(singular, name)
     elif _COUNTABLE.search(name):
         noun = Noun.from_singular(name)
+    elif language == "zh":
+        return f"{name} 人员"
     else:
         work = re.sub(r"(?i) ?\b(staff|team|personnel)$", "", name)
         noun = Noun(f"{work} employee".lstrip(), f"{work} staff".lstrip())

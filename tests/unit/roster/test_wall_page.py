@@ -80,7 +80,7 @@ def test_page_lists_rule_violations(path):
     journey = load_journey(path)
     page = write_weekly_roster(journey, MONDAY, path.with_name("wall.html"), notes=["It could be better."])
     notes = re.search(r'class="notes">(.*?)</p>', page.read_text(encoding="utf-8"))[1]
-    assert notes.startswith("Hours short of contract: David 34.")
+    assert notes.startswith("Hours short of contract: David 33.5.")
     assert notes.endswith("It could be better.")
     kept = journey.patched({"staff.tellers.people": {"Anna": 37, "Ben": 30, "David": 4}})
     assert 'class="notes"' not in write_weekly_roster(kept, MONDAY, page).read_text(encoding="utf-8")

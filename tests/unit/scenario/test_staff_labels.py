@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 import journeysim
+from journeysim.answer.wording.settings import name_setting
 from journeysim.language import translate_name, use_language
 from journeysim.report.drawing import choose_options
 from journeysim.scenario import Scenario
@@ -39,10 +40,13 @@ def list_labels(scenario: Scenario, language: str = "en") -> list[str]:
 def test_labels_count_people(group: str, one: str, several: str) -> None:
     scenario = build_sweep(group, f"One more of the {group} all day")
     assert list_labels(scenario) == [f"One more {one} all day", f"1 {one}", f"3 {several}"]
+    assert name_setting(f"staff.{group}.count") == f"number of {several}"
     assert scenario.options[-1].name == f"3 {group}"
 
 
-@pytest.mark.parametrize(("group", "label"), [("柜员", "3 个柜员"), ("现金业务", "3 个现金业务人员")])
+@pytest.mark.parametrize(
+    ("group", "label"), [("柜员", "3 个柜员"), ("desk", "3 个 desk 人员"), ("现金业务", "3 个现金业务人员")]
+)
 def test_chinese_labels_count_people(group: str, label: str) -> None:
     scenario = build_sweep(group)
     assert list_labels(scenario, "zh")[-1] == label
