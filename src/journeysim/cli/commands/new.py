@@ -24,7 +24,8 @@ from journeysim.language import (
 _EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext_noop("lessons"))
 """The folders that contain the built-in examples."""
 _BEST = [
-    f"scenarios/{name}" for name in ("lunch-hour", "bad-month", "viral-video", "decide-in-a-week", "win-back")
+    f"scenarios/{name}"
+    for name in ("advisers-help", "lunch-hour", "bad-month", "viral-video", "decide-in-a-week", "win-back")
 ]
 _CHECKS = ["journeys/classic-bank", "journeys/machine-repair", "scenarios/city", "journeys/measured-branch"]
 
