@@ -36,6 +36,20 @@ def test_bare_map_gets_two_suggested_options(cli, busy_map):
     assert "One more teller all day" in " ".join(cli("run", str(folder), "--lang", "en").stdout.split())
 
 
+@pytest.mark.slow
+def test_commands_accept_the_label_of_a_suggested_option(cli, busy_map):
+    cli("run", busy_map, "--replications", "2", "--lang", "en")
+    (folder,), label = map(str, (cli.folder / "runs").iterdir()), "One more teller all day"
+    for command, *flags, file, expected in (
+        ("draw", "--slide", "--compare", "slide.svg", label),
+        ("animate", "--option", "day.html", label),
+        ("export", "--table", "summary", "--option", "summary.csv", "One more of the tellers all day"),
+    ):
+        done = cli(command, folder, *flags, label, "-o", file)
+        assert done.returncode == 0, done.stderr
+        assert expected in (cli.folder / file).read_text(encoding="utf-8")
+
+
 def test_json_output_has_no_suggested_options(cli, busy_map):
     document = json.loads(cli("run", busy_map, "--replications", "2", "--json").stdout)
     assert [option["name"] for option in document["options"]] == ["Today"]

@@ -53,12 +53,14 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 
 def load_suggested_options(run: Run) -> Run:
     """Add the saved results of suggested staffing changes to a run."""
-    folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
-    return (
-        replace(open_run(folders[-1].parent), folder=run.folder)
-        if folders and not run.scenario.settings.get("ask")
-        else run
-    )
+    suggested = None if run.scenario.settings.get("ask") else open_suggested_options(run)
+    return run if suggested is None else replace(suggested, folder=run.folder)
+
+
+def open_suggested_options(run: Run) -> Run | None:
+    """Open the separate run in which staffing changes were suggested for a map, if there is one."""
+    results = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
+    return open_run(results[-1].parent) if results else None
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:

@@ -34,7 +34,13 @@ def animate(
     """Show the animation of a run in the browser, or save it as a web page."""
     from journeysim.animation import animate as animate_run, check_names
     from journeysim.answer import Run, open_run, run_scenario
-    from journeysim.cli.terminal import choose_run_folder, print_notes, progress_bar, read_scenario
+    from journeysim.cli.terminal import (
+        choose_run_folder,
+        choose_run_with_options,
+        print_notes,
+        progress_bar,
+        read_scenario,
+    )
     from journeysim.cli.web_pages import bind_server, save_page, serve_in_browser
     from journeysim.errors import InputError
     from journeysim.pages.server import PageServer
@@ -45,6 +51,8 @@ def animate(
     if file is not None:
         check_writable_file(file)
     run: Run | None = open_run(choose_run_folder(source, lang)) if source.is_dir() else None
+    if run is not None:
+        run = choose_run_with_options(run, option)
     if run is not None and replications is not None:
         raise InputError.at("--replications", "a saved run is shown as it is", hint="leave out this flag")
     scenario = read_scenario(source, replications=replications, lang=lang) if run is None else run.scenario
