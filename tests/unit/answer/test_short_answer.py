@@ -137,7 +137,7 @@ def test_chain_picture_quotes_the_answer(has_axes):
 def test_entered_customers_are_not_credited_to_experience_and_have_no_chain():
     run = simulate(LIBRARY, "{new_customers: 80}")
     assert "+80 new customers" in run.recommendation["main_notes"][0]
-    assert "own experience" not in " ".join(run.recommendation["reasons"])
+    assert "own experience" not in " ".join(run.recommendation["reasons"]).lower()
     assert read_table(run)["extra cost, GBP a year"][1] == "not entered"
     assert run.plot("chain").get_suptitle() == run.plot().get_suptitle() != ""
 
