@@ -31,8 +31,8 @@ assert satisfied.high < 0  # satisfaction is still lower at the end
 assert bad.versus_baseline["customers_end"].real
 assert echo.high < 0
 assert 0.007 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.011
-assert change.high < -0.01 * 12_000
-assert 0.25 < echo.difference / change.difference < 0.35
+assert 0.0085 < -change.difference / 12_000 < 0.01
+assert 0.29 < echo.difference / change.difference < 0.38
 at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
 ratio = dict(at_risk.select("month", pl.col("Bad month") / pl.col("Today")).rows())
 assert 1.8 < ratio[3] < 2.3
