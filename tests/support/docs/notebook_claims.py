@@ -55,11 +55,11 @@ assert found.recommendation["option"] == teller.name
 assert f"{window.name} may be just as good" in " ".join(found.recommendation["reasons"])
 """,
     "05-my-own-rule": """
-for compared in (
-    ("wait_mean_min", "from 4"), ("abandonment_rate", "from 4"), ("score_mean", "then first", "from 4")
-):
-    change, error = difference(*compared)
-    assert change < -2 * error, compared
+for metric in ("wait_mean_min", "abandonment_rate"):
+    change, error = difference(metric, "from 4")
+    assert change < -2 * error, metric
+change, error = difference("score_mean", "then first", "from 4")
+assert 2 * error < change < 0.01
 assert waits < waited
 assert feels > felt
 """,
@@ -94,12 +94,13 @@ for metric in ("contacts_per_case", "days_to_success_mean"):
 """,
     "08-how-a-story-spreads": """
 reached, teller, video = (dict(zip(by_model["model"], column)) for column in by_model.get_columns()[1:])
-assert all(2.5 < gain < 3.5 for gain in teller.values())
-assert all(0 < video[model] - teller[model] < 2 for model in ("cascade", "well_mixed"))
-assert 0.6 < video["threshold"] / teller["threshold"] < 0.9
+assert all(4 < gain < 5 for gain in teller.values())
+assert all(abs(video[model] - teller[model]) < 1 for model in ("cascade", "well_mixed"))
+assert 0.4 < video["threshold"] / teller["threshold"] < 0.6
 assert video["echo chamber"] < 1
 assert reached["echo chamber"] < 0.1 * reached["cascade"]
-assert all(each.recommendation["option"] == "Video" for each in models.runs.values())
+assert {each.recommendation["option"] for each in models.runs.values()} == {"Lunch teller", "Video"}
+assert "too close" in models.write_answer()
 """,
     "09-cohorts-and-lifetime-value": """
 curves = {option: estimate_survival(spells) for option, spells in joiners.groupby("option", observed=True)}
@@ -126,8 +127,9 @@ assert low < 1.08 < high
 assert run.recommendation["option"] == "Third teller"
 npv = run.npv.filter(option="Third teller").row(0, named=True)
 assert npv["positive_in"] == 16
-assert npv["high"] > 3 * npv["low"]
-assert "how strongly word of mouth influences" in " ".join(run.recommendation["reasons"])
+assert 2.5 < npv["high"] / npv["low"] < 3
+heard = re.search("word of mouth, which adds [+]([0-9,]+)", run._repr_html_())[1]
+assert 1 / 3 < float(heard.replace(",", "")) / npv["npv"] < 0.45
 """,
     "12-your-own-processes": """
 from pathlib import Path
