@@ -15,7 +15,7 @@ from bench.release import ROOT, run_pair
 from journeysim.compiled.build import HOST_PLATFORM, PLATFORMS
 
 MAX_WHEEL_RATIO = 1.05
-_COMMAND = ("-m", "journeysim", "run", "lunch-hour", "--replications", "8", "--jobs", "1", "--json")
+_COMMAND = ("-m", "journeysim", "run", "lunch-hour", "--replications", "4", "--jobs", "1", "--json")
 
 
 @dataclass(frozen=True)
