@@ -38,7 +38,7 @@ def count_visits(batch: SimulatedDays, channels: Mapping[str, str], is_satisfied
         [names.index(channels[each]) if each in channels else -1 for each in batch.plan.touchpoints]
     )
     is_used = np.zeros((len(names) + 1, is_satisfied.size), dtype=np.bool_)
-    is_used.ravel()[(row * is_satisfied.size).take(batch.steps.touchpoint) + batch.steps.visit] = True
+    is_used.ravel()[(row * is_satisfied.size)[batch.steps.touchpoint] + batch.steps.visit] = True
     for name, visits in zip(names, is_used, strict=False):
         counts[name, "all"] = int(np.count_nonzero(visits))
         counts[name, "good"] = int(np.count_nonzero(visits & is_satisfied))

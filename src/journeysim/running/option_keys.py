@@ -108,9 +108,11 @@ def _describe_influence(task: AnyTask) -> str:
 @cache
 def _digest_program() -> str:
     """Return a hash that changes with the platform and with any file of ours, whatever the version number."""
-    walked = os.walk(Path(__file__).parents[1])
-    paths = (Path(at, name) for at, _, names in walked for name in names if name.endswith(_PROGRAM_FILES))
     versions = [sys.platform, platform.machine(), importlib.metadata.version("scipy")]
-    return hashlib.sha256(
-        b"".join([repr(versions).encode(), *map(Path.read_bytes, sorted(paths, key=str))])
-    ).hexdigest()
+    digest = hashlib.sha256(repr(versions).encode())
+    for folder, subfolders, names in os.walk(Path(__file__).parents[1]):
+        subfolders[:] = sorted({*subfolders} - {"__pycache__"})
+        parent = Path(folder)
+        for name in sorted(name for name in names if name.endswith(_PROGRAM_FILES)):
+            digest.update((parent / name).read_bytes())
+    return digest.hexdigest()

@@ -167,6 +167,7 @@ typedef struct {
     double *by_choice;           /* by cell, then Choice, or NULL: expected moves to our bank */
     int64_t *mover;              /* the people who move */
     double *mover_probabilities; /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
+    double *our_churn;           /* by customer of ours, then reason, or NULL: probability of leaving */
     /* by cell, in our cohorts only and if `u` is given: the sum of the customers' future risks, and that sum weighted
      * by (moved - probability of moving); see market/dynamics/risk_selection.py */
     double *future_risk, *risk_surprise;
@@ -274,13 +275,18 @@ EXPORT int64_t evaluate_moves(
         .churn = scratch, .as_leaver = scratch + ALL_REASONS, .as_newcomer = scratch + ALL_REASONS + count};
     p.switches = scratch[columns];
     p.is_replaced = scratch[columns + 1];
-    int64_t movers = 0, cell[BLOCK];
+    int64_t movers = 0, ours = 0, cell[BLOCK];
     for (p.begin = 0; p.begin < banks->people; p.begin += BLOCK) {
         p.size = banks->people - p.begin < BLOCK ? banks->people - p.begin : BLOCK;
         compute_probabilities(&p, people, banks, choice_inputs, interventions);
         add_expected_moves(out, cell, &p, people, count);
         if (out->by_choice)
             add_choices(out->by_choice, cell, &p, people, banks, choice_inputs, interventions->recruited);
+        for (int64_t i = 0; out->our_churn && i < p.size; i++) {
+            if (people->bank[p.begin + i] != 0) continue;
+            for (int64_t k = 0; k < ALL_REASONS; k++) out->our_churn[ours * ALL_REASONS + k] = p.churn[k][i];
+            ours++;
+        }
         for (int64_t i = 0; out->u && i < p.size; i++) {
             if (out->u[p.begin + i] >= p.switches[i] + p.is_replaced[i]) continue;
             for (int64_t k = 0; k < columns; k++) out->mover_probabilities[movers * columns + k] = scratch[k][i];

@@ -79,6 +79,7 @@ class MonthEndMoves:
     # shape (cohorts, segments), future losses that the sampled moves remove by chance; see `risk_selection`
     removed_risk: FloatArray
     by_choice: FloatArray  # shape (cohorts, segments, choices), expected moves to our bank; see `newcomers`
+    risk: FloatArray | None = None  # shape (our customers,), their probabilities of leaving, if asked for
 
 
 @dataclass(frozen=True)
@@ -102,7 +103,9 @@ class ChurnChoiceModel:
         """Return the probabilities of churning and of choosing each bank, by default for every person."""
         return self._evaluate(np.where(is_chosen, -1.0, np.full(self.state.people, 2.0)))[1]
 
-    def sample_churn_and_choice(self, month: int, streams: RandomStreams, memo: DrawCache) -> MonthEndMoves:
+    def sample_churn_and_choice(
+        self, month: int, streams: RandomStreams, memo: DrawCache, *, with_risk: bool = False
+    ) -> MonthEndMoves:
         """Draw the customers who leave this month, with their reasons and their next banks.
 
         The draws use common random numbers. The result also includes the expected flows.
@@ -111,7 +114,7 @@ class ChurnChoiceModel:
         u = memo.get_or_compute(
             ("leaving", month), lambda: _draw_uniforms(streams, "leaving", np.arange(state.people), 0, month)
         )
-        expected, movers, sums = self._evaluate(u, by_choice=True)
+        expected, movers, sums = self._evaluate(u, by_choice=True, with_risk=with_risk)
         person = movers.person
         # Death and moving away come first, so that they affect the same people in every option.
         reason = (u[person] >= movers.churn[:-1].cumsum(axis=0)).sum(axis=0)
@@ -130,12 +133,13 @@ class ChurnChoiceModel:
         np.add.at(sampled.to_bank, (*cell, moves.destination), 1.0)
         mean_risk = sums.future_risk / np.maximum(expected.before, 1.0)
         surplus = (sampled.by_reason - expected.by_reason).sum(axis=2)
+        risk = sums.our_churn.sum(axis=1) if with_risk else None
         return MonthEndMoves(
-            moves, sampled, expected, sums.risk_surprise - mean_risk * surplus, sums.by_choice
+            moves, sampled, expected, sums.risk_surprise - mean_risk * surplus, sums.by_choice, risk
         )
 
     def _evaluate(
-        self, u: FloatArray | None, *, by_choice: bool = False
+        self, u: FloatArray | None, *, by_choice: bool = False, with_risk: bool = False
     ) -> tuple[CustomerFlows, MoveProbabilities, market_loops.MoveOutputs]:
         """Evaluate the churn model, returning the expected customer flows between banks.
 
@@ -153,6 +157,7 @@ class ChurnChoiceModel:
             by_choice=np.zeros((*cells, len(CHOICES) - 1)) if by_choice else None,
             mover=np.empty(capacity, dtype=np.int64),
             mover_probabilities=np.empty((capacity, reasons + 2 * banks)),
+            our_churn=np.empty((self.state.customers()[OURS], reasons)) if with_risk else None,
             future_risk=np.zeros(cells),
             risk_surprise=np.zeros(cells),
             risk_fading=RISK_FADING,
