@@ -32,7 +32,7 @@ def time_calls(owner: type, name: str, seconds: list[float]) -> None:
 
 if __name__ == "__main__":
     spent: list[float] = []
-    for each in _CACHE_METHODS:
-        time_calls(*each, spent)
+    for owner, name in _CACHE_METHODS:
+        time_calls(owner, name, spent)
     atexit.register(lambda: print(sum(spent)))
     main()

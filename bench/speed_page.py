@@ -54,7 +54,7 @@ and Ciw's comes from its median wall-clock time relative to SimPy.
 |---|--:|
 {tasks}
 
-`lunch-hour` simulates 4 options for 24 months, 16 times; its times and those of the live page are
+`lunch-hour` simulates 4 options for 24 months, 16 times. The seconds of the examples and of the live page are
 wall-clock times on two cores. Other times are for one process, and a market's year excludes the warm-up.
 Custom rules are timed with a rule that has no effect.
 
@@ -115,7 +115,17 @@ def _list_tasks(results: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the label and the result of each row of the table of typical tasks."""
     for run in results["runs"]:
         yield get_label(run["what"]), f"{run['seconds']:.1f} s"
-    for each in load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER).get("second_questions", []):
+    paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
+    cache, wheel = paired["cache"], paired["wheel"]
+    yield (
+        "lunch-hour, writing the cache",
+        f"{cache['written_mb']:.0f} MB, {cache['share']:.1%} of the CPU time",
+    )
+    yield (
+        "lunch-hour from a wheel",
+        f"{wheel['cpu_s'] / wheel['checkout_cpu_s']:.2f} times a checkout's CPU time",
+    )
+    for each in paired["second_questions"]:
         yield f"{each['what']}, run second", f"{each['cpu_s'] / each['scratch_cpu_s']:.0%} of the CPU time"
     for market in results["markets"]:
         cost = f"{market['seconds'] / market['years']:.2f} s, {market['peak_mb']:,.0f} MB"

@@ -251,7 +251,10 @@ def measure_engine_rate(bank: BenchmarkModel, repeats: int = 3) -> float:
 def _measure_reference_engine(bank: BenchmarkModel, name: str, wanted: float) -> SpeedTarget:
     """Measure the SimPy reference engine against textbook SimPy, from the map to the table of steps."""
     customers = bank.customers_per_day * DAYS_PER_REPLICATION
-    runs = [partial(run, bank, DAYS_PER_REPLICATION, 1) for run in (partial(own.run, engine="simpy"), textbook_simpy.run)]
+    runs = [
+        partial(run, bank, DAYS_PER_REPLICATION, 1)
+        for run in (partial(own.run, engine="simpy"), textbook_simpy.run)
+    ]
     # The two take turns, so that a slow minute of the machine affects both.
     rates = [[customers / _time_call(run) for run in runs] for _ in range(4)]
     ours, textbook = map(max, zip(*rates, strict=True))
