@@ -85,6 +85,7 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
     small = ["run", "journeys/classic-bank.yaml", "--replications", "2", "--jobs", "1"]
     city = ["scenarios/city.yaml", "--set", "market.branches.Branch.count=100", "--replications", "1"]
     first_s, whole_s, peak_mb = _time_best_answers("lunch-hour")
+    assert first_s is not None
     _, example_s, example_mb = _time_best_answers("advisers-help")
     city_s, city_mb = _time_command(["run", *city, "--jobs", "1"])
     measured = [
@@ -118,12 +119,12 @@ def print_runs(runs: list[RunTiming]) -> None:
         )
 
 
-def _time_best_answers(scenario: str) -> tuple[float, float, float]:
+def _time_best_answers(scenario: str) -> tuple[float | None, float, float]:
     return min((_time_answers(scenario) for _ in range(2)), key=lambda answers: answers[1])
 
 
-def _time_answers(scenario: str) -> tuple[float, float, float]:
-    """Return the seconds to a scenario's first and final answers, and the peak memory in MB."""
+def _time_answers(scenario: str) -> tuple[float | None, float, float]:
+    """Return the seconds to a scenario's preliminary answer, if any, and final one, and the peak MB."""
     import pty
 
     controller, terminal = pty.openpty()
@@ -148,7 +149,7 @@ def _time_answers(scenario: str) -> tuple[float, float, float]:
         _, status, used = os.wait4(process.pid, 0)
         whole_s = time.monotonic() - began
     assert status == 0
-    return first_s or whole_s, whole_s, used.ru_maxrss / 1024
+    return first_s, whole_s, used.ru_maxrss / 1024
 
 
 def _time_command(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
