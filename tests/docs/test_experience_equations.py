@@ -112,7 +112,8 @@ def test_peak_end_and_mean(minutes):
 
 @pytest.mark.parametrize("minutes", [2, 8])
 def test_wait_for_a_machine_only_replaces_a_better_end(minutes):
-    PAGE.states("a working machine is 0.7", "only if it is worse than the last moment")
+    PAGE.states("a working machine is 0.7")
+    Page("../reference/scoring.md").states("only if it is worse than the last moment")
     expected = min(-0.8 + 1.5 * 0.7, wait_score(1.2 * minutes))
     assert score_visit(Step("machine", minutes)).score[0] == exactly(expected)
 
@@ -214,7 +215,7 @@ def test_a_case_is_its_result_less_its_burdens(score_case):
 
 
 def test_bad_news(score_case):
-    PAGE.states("which scores 0.25", "`score` of −0.6 thus does a harm of 0.35")
+    PAGE.states("such as a letter, 0.25", "`score` of −0.6 thus does a harm of 0.35")
     refusal = serve(next=[{"to": "leave", "outcome": "refused"}])
     outcomes = {"refused": {"kind": "loss", "score": -0.6}}
     score, harm = score_case({"first": serve(next=come_back(1)), "second": refusal}, outcomes=outcomes)
