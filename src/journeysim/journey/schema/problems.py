@@ -183,6 +183,9 @@ class MapChecker:
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
+            elif LEAVE in also and "next" in loc and name in self.list_names("outcomes"):
+                route = f"next: [{{to: {LEAVE}, outcome: {name}}}]"
+                hint = lazy_format("an outcome needs a rule of its own, as in {}", route)
             elif section == "queues" and find_closest_name(name, names, cutoff=0.8) is None:
                 # Queue names tend to be similar (most end in "line"), so a weak match is unreliable, and a
                 # new queue needs only a name.
