@@ -29,6 +29,13 @@ from journeysim.branch import list_open_days, simulate_replication
 
 DAYS = 100
 DAYS_PER_REPLICATION = 20
+_MEASURING_SCRIPT = r"""
+import resource, subprocess, sys
+subprocess.run(sys.argv[1:], check=True)
+used = resource.getrusage(resource.RUSAGE_CHILDREN)
+print("\n", used.ru_utime + used.ru_stime, used.ru_maxrss)
+"""
+"""A small parent for a measured command, which would otherwise inherit the benchmark's peak memory."""
 
 
 @dataclass(frozen=True)
@@ -132,7 +139,7 @@ def _time_answers(scenario: str) -> tuple[float | None, float, float]:
         began, first_s, shown = time.monotonic(), None, b""
         command = [sys.executable, "-m", "journeysim", "run", scenario, "--jobs", "2"]
         process = subprocess.Popen(
-            [*command, "--lang", "en", "--runs-dir", folder],
+            [sys.executable, "-c", _MEASURING_SCRIPT, *command, "--lang", "en", "--runs-dir", folder],
             stdin=terminal,
             stdout=terminal,
             stderr=terminal,
@@ -146,10 +153,10 @@ def _time_answers(scenario: str) -> tuple[float | None, float, float]:
                 if first_s is None and b"Preliminary answer" in shown:
                     first_s = time.monotonic() - began
         os.close(controller)
-        _, status, used = os.wait4(process.pid, 0)
+        status = process.wait()
         whole_s = time.monotonic() - began
     assert status == 0
-    return first_s, whole_s, used.ru_maxrss / 1024
+    return first_s, whole_s, int(shown.split()[-1]) / 1024
 
 
 def _time_command(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
@@ -161,19 +168,15 @@ def _time_command(arguments: list[str], environment: dict[str, str] | None = Non
 
 def measure_cpu_time(command: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
     """Return the CPU seconds of a command and its workers, and the largest peak memory in MB."""
-    script = (
-        "import resource as r, subprocess as s, sys; s.run(sys.argv[1:], check=True, stdout=s.DEVNULL);"
-        "used = r.getrusage(r.RUSAGE_CHILDREN); print(used.ru_utime + used.ru_stime, used.ru_maxrss)"
-    )
     done = subprocess.run(
-        [sys.executable, "-c", script, *command],
+        [sys.executable, "-c", _MEASURING_SCRIPT, *command],
         cwd=FOLDER.parent,
         env=environment,
         check=True,
         capture_output=True,
         text=True,
     )
-    seconds, peak_kb = map(float, done.stdout.split())
+    seconds, peak_kb = map(float, done.stdout.split()[-2:])
     return seconds, peak_kb / 1024
 
 
