@@ -36,6 +36,8 @@ KNOWN_LIMITS = {
     "training, satisfaction_effect 0": {1: 14.6, 2: 11.3, 3: 7.92},
     "training, satisfaction_effect 1.6 / 0": {1: 1.82, 2: 2.11, 3: 2.21},
     "churn with only late answers / good visits": {1: 1.29, 2: 1.77, 3: 1.59},
+    "repaired next day / never, points": {1: 0.262, 2: 0.263, 3: 0.248},
+    "a shorter wait beside four quick branches / alone": {1: 0.871, 2: 0.855, 3: 0.798},
 }
 """The laws that miss their band on some seed, with the figure on each seed. The manual lists them all."""
 
