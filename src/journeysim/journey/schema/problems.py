@@ -186,6 +186,8 @@ class MapChecker:
             elif LEAVE in also and "next" in loc and name in self.list_names("outcomes"):
                 route = f"next: [{{to: {LEAVE}, outcome: {name}}}]"
                 hint = lazy_format("an outcome needs a rule of its own, as in {}", route)
+                if key:
+                    hint = lazy_format("{}; give all rules but the last a probability", hint)
             elif section == "queues" and find_closest_name(name, names, cutoff=0.8) is None:
                 # Queue names tend to be similar (most end in "line"), so a weak match is unreliable, and a
                 # new queue needs only a name.

@@ -36,8 +36,9 @@ def test_invalid_outcomes_and_delays_are_rejected(changes, message):
 
 @pytest.mark.parametrize("route", ["signed", [{"to": "signed"}], {"signed": 0.9, "leave": 0.1}])
 def test_route_to_outcome_gets_hint_that_works(route):
-    with pytest.raises(InputError, match=r"next: \[\{to: leave, outcome: signed\}\]"):
+    with pytest.raises(InputError, match=r"next: \[\{to: leave, outcome: signed\}\]") as refusal:
         mortgage({"touchpoints.sign.next": route})
+    assert ("a probability" in str(refusal.value)) == isinstance(route, dict)
     mended = mortgage({"touchpoints.sign.next": [{"to": "leave", "outcome": "signed"}]})
     assert flag_valued_needs(mended) == [True]
 
