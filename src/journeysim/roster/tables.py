@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import date, timedelta
 from itertools import pairwise
 
 import polars as pl
@@ -42,6 +42,7 @@ class WallRoster:
     days: tuple[str, ...]  # column headings
     # One row per staff group or named employee, with the text lines for each column.
     rows: tuple[tuple[str, tuple[tuple[str, ...], ...]], ...]
+    dates: tuple[date, ...] = ()  # of the columns, unless they stand for typical days
 
 
 def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
@@ -92,7 +93,7 @@ def _build_named_roster(title: str, week: RosterWeek) -> WallRoster:
                 tuple(() if duty is None else (_format_duty(duty, is_one=True),) for duty in duties),
             )
         )
-    return WallRoster(title, days, tuple(rows))
+    return WallRoster(title, days, tuple(rows), tuple(week.workdays))
 
 
 def _to_duty(work: DailyWork | None) -> Duty | None:

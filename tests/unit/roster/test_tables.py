@@ -105,6 +105,8 @@ def test_named_employees_have_their_own_rows(tmp_path):
     finished = run(what_if(tmp_path / "map.yaml", options, replications=2, days=5), jobs=1, progress=None)
     roster = build_wall_roster(finished, None)
     assert roster.days[0] == "Mon 4"
+    book = load_workbook(write_workbook(finished, tmp_path / "a.xlsx"))
+    assert book.get_sheet_by_name("Roster", load_merged_cells=False).to_python()[2][1] == date(2027, 1, 4)
     by_name = dict(roster.rows)
     assert sorted(by_name[name][0] for name in ("Anna", "Ben")) == [
         ("10:00–17:00, break 12:00",),
