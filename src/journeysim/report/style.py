@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -19,6 +20,13 @@ COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#56B4E9", "#E69F00", "#0
 
 _FILE_SETTINGS = r"^(savefig\.(?!.*color)|svg\.|pgf\.|(pdf|ps)\.fonttype|text\.hinting$)"
 """The settings that concern a saved file, such as its resolution, rather than the picture in it."""
+_GENERIC_FONTS = r"^font\.(sans-serif|serif|monospace|cursive|fantasy)$"
+"""The fonts of text that the user adds, which matplotlib looks up on saving. Our own text names its fonts."""
+
+
+def _read_settings(pattern: str) -> dict[Any, Any]:
+    # `rcParams.find_all` would also read the backend, which imports pyplot and a window toolkit.
+    return {key: mpl.rcParams[key] for key in mpl.rcParams if re.match(pattern, key)}
 
 
 def _build_settings() -> dict[Any, Any]:
@@ -51,9 +59,16 @@ def quiet_style() -> Iterator[None]:
 
 
 @contextmanager
+def use_default_style() -> Iterator[None]:
+    """Apply matplotlib's defaults, except to the fonts of text that the user has added to a figure."""
+    with style.context(["default", _read_settings(_GENERIC_FONTS)]):
+        yield
+
+
+@contextmanager
 def use_own_style() -> Iterator[None]:
     """Apply `quiet_style` on top of matplotlib's defaults instead of the user's settings."""
-    with style.context("default"), quiet_style():
+    with use_default_style(), quiet_style():
         yield
 
 
@@ -61,7 +76,7 @@ class OwnFigure(Figure):
     """A figure that journeysim has created, and that keeps its look when it is saved under another style."""
 
     def savefig(self, *args: Any, **kwargs: Any) -> None:
-        """Save the figure, taking only settings for the file from the current style."""
-        settings = _build_settings() | dict(mpl.rcParams.find_all(_FILE_SETTINGS))
-        with style.context("default"), mpl.rc_context(settings):
+        """Save the figure, taking only settings for the file and for added text from the current style."""
+        settings = _build_settings() | _read_settings(_FILE_SETTINGS)
+        with use_default_style(), mpl.rc_context(settings):
             super().savefig(*args, **kwargs)

@@ -15,9 +15,9 @@ from matplotlib.image import imread
 from tests.support.market.small_town import simulate, town
 
 from journeysim.report import fonts
-from journeysim.report.html.notebook import register_notebook_formatters
+from journeysim.report.html.notebook import _render_own_png, register_notebook_formatters
 from journeysim.report.sheet import open_figure, save_figure
-from journeysim.report.style import OwnFigure
+from journeysim.report.style import OwnFigure, use_own_style
 
 ODD_SETTINGS = {
     "figure.autolayout": True,
@@ -76,3 +76,24 @@ def test_system_fonts_are_scanned_only_for_a_missing_character(title, scans):
         with open_figure(title, 1):
             pass
         assert scan.call_count == scans
+
+
+@pytest.mark.parametrize("render", [to_png, _render_own_png])
+def test_the_users_font_applies_only_to_text_that_they_add(render):
+    def is_affected():
+        with mpl.rc_context({"font.sans-serif": ["DejaVu Serif"]}):
+            chosen = render(figure)
+        return chosen != render(figure)
+
+    with use_own_style():
+        figure = OwnFigure((1, 1))
+        figure.suptitle("Ours")
+    assert not is_affected()
+    figure.text(0, 0, "Theirs")
+    assert is_affected()
+
+
+def test_saving_chooses_no_backend():
+    with mock.patch.object(mpl.RcParams, "__getitem__", autospec=True, side_effect=dict.__getitem__) as read:
+        to_png(OwnFigure((1, 1)))
+    assert "backend" not in {call.args[1] for call in read.call_args_list if call.args[0] is mpl.rcParams}

@@ -16,7 +16,6 @@ from io import BytesIO
 from itertools import groupby
 from typing import Any
 
-from matplotlib import style as plot_style
 from matplotlib.figure import Figure
 
 from journeysim.answer import (
@@ -38,7 +37,7 @@ from journeysim.journey import Distribution, Journey, RosterFile, format_span, i
 from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.language.python_terms import name_arguments
 from journeysim.report.html.page_sections import tabulate_compared_options
-from journeysim.report.style import OwnFigure
+from journeysim.report.style import OwnFigure, use_default_style
 from journeysim.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, truncate
 from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_time
@@ -71,7 +70,7 @@ def register_notebook_formatters() -> None:
 
 
 def _render_own_png(figure: OwnFigure) -> bytes:
-    with plot_style.context("default"):
+    with use_default_style():
         return _render_png(figure)
 
 
