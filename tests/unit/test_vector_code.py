@@ -61,3 +61,10 @@ def test_both_libraries_give_identical_results():
     )
     assert Path(faster) == build.get_avx2_path(Path(portable))
     assert digest == expected
+
+
+def test_an_x64_python_on_arm_windows_looks_for_the_library_of_its_wheel(monkeypatch):
+    monkeypatch.setattr(build, "sys", SimpleNamespace(platform="win32"))
+    monkeypatch.setattr("sysconfig.get_platform", lambda: "win-amd64")
+    monkeypatch.setattr("platform.machine", lambda: "ARM64")
+    assert build._name_host_machine() == build.PLATFORMS["win_amd64"].machine
