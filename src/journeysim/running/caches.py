@@ -71,14 +71,11 @@ class FolderCache:
         return content
 
     def put(self, key: str, content: bytes, size: int) -> None:
-        """Add an entry of a given size, if there is room for it."""
+        """Add an entry of a given size, if the disk has room for it. Call `evict` after the last one."""
         with contextlib.suppress(OSError, RuntimeError):
             folder = locate_cache_folder()
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            if size > get_limit_bytes():
-                return
-            _drop_oldest(folder, get_limit_bytes() - size)
-            if shutil.disk_usage(folder).free >= size + _MIN_FREE_BYTES:
+            if size <= get_limit_bytes() and shutil.disk_usage(folder).free >= size + _MIN_FREE_BYTES:
                 unfinished = folder / f"{key}.npy.{uuid4().hex}"
                 try:
                     with unfinished.open("wb") as file:
@@ -86,6 +83,11 @@ class FolderCache:
                     unfinished.replace(folder / f"{key}.npy")
                 finally:
                     unfinished.unlink(missing_ok=True)
+
+    def evict(self) -> None:
+        """Remove the entries that are too old or exceed the limit. This examines the whole folder."""
+        with contextlib.suppress(OSError, RuntimeError):
+            _drop_oldest(locate_cache_folder(), get_limit_bytes())
 
 
 def _drop_oldest(folder: Path, room: int) -> None:

@@ -297,8 +297,18 @@ def test_the_oldest_entries_make_room(cache, tmp_path, monkeypatch):
         os.utime(path, (time.time() - 60,) * 2)
     assert cache.get(keys[0]).startswith(content)
     cache.put(keys[2], content, len(content))
+    caches.FolderCache().evict()
     assert [cache.get(key) is not None for key in keys] == [True, False, True]
     assert (tmp_path / "cache" / "mine.npy").exists()
+
+
+def test_a_run_evicts_once_after_its_last_entry(tmp_path, monkeypatch):
+    entries = []
+    monkeypatch.setattr(
+        caches, "_drop_oldest", lambda folder, _: entries.append(len([*folder.glob("*.npy")]))
+    )
+    run(build({}, {}, replications=3), out=tmp_path / "runs")
+    assert entries == [3]
 
 
 def test_entries_unused_for_two_weeks_are_removed_although_there_is_room(tmp_path):
@@ -307,7 +317,7 @@ def test_entries_unused_for_two_weeks_are_removed_although_there_is_room(tmp_pat
     for name, days in ages.items():
         (tmp_path / "cache" / name).touch()
         os.utime(tmp_path / "cache" / name, (time.time() - days * 86_400,) * 2)
-    caches.FolderCache().put(f"{'c' * 64}-0-24", b"new", 3)
+    caches.FolderCache().evict()
     assert [(tmp_path / "cache" / name).exists() for name in ages] == [False, True, True]
 
 
@@ -360,6 +370,7 @@ def test_concurrent_writers_leave_only_whole_entries(monkeypatch):
     def use(number):
         key, content = f"{'a' * 64}-{number % 5}-12", bytes([number % 5]) * 300_000
         caches.FolderCache().put(key, content, len(content))
+        caches.FolderCache().evict()
         return caches.FolderCache().get(key) in (None, content + key.encode())
 
     with ThreadPoolExecutor(4) as threads:
