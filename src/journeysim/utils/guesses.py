@@ -102,6 +102,10 @@ class UnknownAttribute:
     owner: object
     name: str
 
+    def to_error(self) -> AttributeError:
+        """Return the error to raise. It has no ``name``, from which Python would derive a second hint."""
+        return AttributeError(self, name=None)
+
     def __str__(self) -> str:
         from journeysim.presentation.hints import locate_attribute  # a listed exception to the layers
 
@@ -129,7 +133,7 @@ class HintsAtAttributes:
         def __getattr__(self, name: str) -> object:
             if hasattr(type(self), name):
                 return object.__getattribute__(self, name)  # a property failed; raise its own error
-            raise AttributeError(UnknownAttribute(self, name))
+            raise UnknownAttribute(self, name).to_error()
 
 
 def place_keyword(name: str, known: Iterable[str]) -> str:

@@ -503,6 +503,7 @@ def __getattr__(name: str) -> object:
             " any more: simulate the queue with journeysim.run, using a map of its queues, routes and "
             "service times"
         )
+        raise AttributeError(message, name=None)  # or Python would add a hint of its own
     raise AttributeError(message)
 
 
