@@ -8,11 +8,23 @@ from __future__ import annotations
 import importlib
 from typing import TYPE_CHECKING, Any
 
-from journeysim.language import Language
+from journeysim.language import Language, _
 from journeysim.utils.guesses import HintsAtAttributes, hint_at_arguments
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
+
+
+def import_pandas() -> Any:
+    """Return the pandas module, which is optional, or say how to install it."""
+    try:
+        return importlib.import_module("pandas")
+    except ModuleNotFoundError as error:
+        if error.name != "pandas":
+            raise
+        # The polars tables of a run also need pyarrow for their own `to_pandas`.
+        message = _("to_pandas() needs pandas; install it with: pip install pandas pyarrow")
+        raise ModuleNotFoundError(message, name="pandas") from None
 
 
 class Result(HintsAtAttributes):
@@ -27,7 +39,7 @@ class Result(HintsAtAttributes):
         """Return a pandas DataFrame with a row for each estimate, candidate, purchase or shift."""
         from journeysim.presentation.results import list_rows
 
-        return importlib.import_module("pandas").DataFrame(list_rows(self))
+        return import_pandas().DataFrame(list_rows(self))
 
 
 class PlottedResult(Result):

@@ -40,7 +40,7 @@ _ROUNDING_TOLERANCE = 1e-9
 """Differences between a log and its simulation up to this size are rounding errors."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class ComparedRun(RunData):
     """A finished run with estimates for each option and comparisons with the baseline."""
 
