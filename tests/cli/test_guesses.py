@@ -4,6 +4,7 @@ import io
 
 import pytest
 from matplotlib.text import Text
+from tests.support import commands
 
 import journeysim
 from journeysim.answer import recommend_option
@@ -63,6 +64,12 @@ def test_confirming_keeps_the_saved_run_and_ends_the_illustration(file):
         assert recommend_option(saved).sentences[0].startswith("(Illustration") == is_guessed
         assert ("示意" in describe_guesses(saved.scenario.spoken("zh"))) == is_guessed
         assert ("(Illustration" in (run.folder / "result.json").read_text("utf-8")) == is_guessed
+        printed = commands.journeysim("run", str(run.folder), "--table", "staff", folder=file.parent)
+        exported = commands.journeysim(
+            "export", str(run.folder), "-o", "t.csv", "--table", "staff", folder=file.parent
+        )
+        assert ("Illustration" in printed.stdout) == ("Illustration" in exported.stderr) == is_guessed
+        assert exported.stdout.strip() == "t.csv"
         drawn = str(journeysim.report.draw_journey(saved).findobj(Text))
         assert ("Illustration only" in drawn) == ("min?" in drawn) == is_guessed
         assert ("Illustration" in journeysim.report.wait_by_time(saved).get_suptitle()) == is_guessed

@@ -23,7 +23,8 @@ from journeysim.answer.tables.details import build_changes_tables, build_compari
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.cli.texts.answer import format_small_sample_warning, format_split_table
 from journeysim.errors import InputError
-from journeysim.language import _, translate_name
+from journeysim.language import _, get_language, translate_name
+from journeysim.language.illustration import describe_guesses
 from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 
 _ALL = "all"
@@ -58,7 +59,7 @@ class TableRequest:
         if run is None or not (self.has_details or self.names):
             return answer
         self._check_names([run], ())
-        above = [answer, details] if self.has_details else [translate_name(run.scenario.name)]
+        above = [answer, details] if self.has_details else [_format_title(run)]
         last = _list_names(list_table_names([run]))
         if run.folder is not None and self.names:
             last = _("Saved in {folder}").format(folder=run.folder) + f"\n{last}"
@@ -72,7 +73,7 @@ class TableRequest:
         self._check_names(runs, [VARIANTS_TABLE])
         blocks = [comparison] if self.has_details or VARIANTS_TABLE in self.names else []
         for number, run in enumerate(runs):
-            title = answers[number] if self.has_details else translate_name(run.scenario.name)
+            title = answers[number] if self.has_details else _format_title(run)
             tables = self._format_tables(run, "\n".join([*blocks, title]), with_details=self.has_details)
             blocks += [title, *tables] if tables else []
         return "\n\n".join([*blocks, _list_names([VARIANTS_TABLE, *list_table_names(runs)])])
@@ -106,6 +107,12 @@ class TableRequest:
             if len("\n\n".join([earlier.rstrip(), *blocks, "names"]).splitlines()) <= _MAX_LINES:
                 break
         return blocks
+
+
+def _format_title(run: Run) -> str:
+    """Return the heading of tables that have no answer above them to admit the map's guesses."""
+    guesses = describe_guesses(run.scenario.spoken(get_language()))
+    return f"{translate_name(run.scenario.name)}\n{guesses}".rstrip()
 
 
 def _format_blocks(above: Sequence[str], tables: Sequence[DataTable], earlier: str) -> list[str]:

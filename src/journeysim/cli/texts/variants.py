@@ -16,6 +16,7 @@ from journeysim.cli.texts.answer import (
 from journeysim.cli.texts.tables import TableRequest
 from journeysim.errors import format_command, format_report_hint
 from journeysim.language import _
+from journeysim.language.illustration import mark_illustration
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 
 
@@ -37,7 +38,7 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
     table = comparison.format_table()
     blocks = [
         format_title(comparison.name, comparison.description, width),
-        format_labelled(answer, [comparison.write_answer()], indent, width),
+        format_labelled(answer, [mark_illustration(comparison.write_answer())], indent, width),
         [
             *DataTable("", table.head, table.rows).format_lines(width),
             *(line for note in table.notes for line in wrap_text(note, "", width)),
