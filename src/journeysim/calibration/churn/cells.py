@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from datetime import date
@@ -70,6 +71,8 @@ _YEARS = (1901, 2098)
 _LAST_SHORT_YEAR = 2060
 """A year written with two digits belongs to the last century if it would be later than this."""
 _MAX_AGE = 1500
+_MIN_SHARED_DATES, _MAX_OTHER_DATES_SHARE = 5, 0.05
+"""How many customers must repeat their month's date for it to mean the month, and how many may differ."""
 
 
 class Period(NamedTuple):
@@ -186,6 +189,29 @@ def _parse_period(cell: Cell, order: DateOrder | None) -> Period | None:
     if start and start.year > _LAST_SHORT_YEAR and str(start.year) not in text:
         start = start.replace(year=start.year - 100)
     return Period(start, 0 if day else 1) if start else None
+
+
+def find_whole_periods(dates: Sequence[Period | None], count: FloatArray) -> dict[Period | None, Period]:
+    """Return the month, quarter or year that each date stands for, or nothing if the dates mean days.
+
+    A monthly export gives everybody in a month the same date, such as its first or its last working day.
+    ``count`` is the number of customers with each date.
+    """
+    months = defaultdict[int, dict[Period, float]](lambda: defaultdict(float))
+    for day, customers in zip(dates, count.tolist(), strict=True):
+        if day and customers and not day.months:
+            months[int(to_calendar_months(day.start, 1))][day] += customers
+    shared = sum(max(days.values()) - 1 for days in months.values())
+    others = sum(sum(days.values()) - 1 for days in months.values()) - shared
+    if shared < _MIN_SHARED_DATES or others > _MAX_OTHER_DATES_SHARE * shared:
+        return {}
+    longer = (n for n in (12, 6, 3) if len(months) > 1 and {each % n for each in months} in ({0}, {n - 1}))
+    length = next(longer, 1)
+    return {
+        day: Period(date(month // 12, month % 12 // length * length + 1, 1), length)
+        for month, days in months.items()
+        for day in days
+    }
 
 
 def to_days(periods: Sequence[Period | None], share: float) -> FloatArray:

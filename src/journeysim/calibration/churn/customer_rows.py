@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -13,7 +13,9 @@ import polars as pl
 
 from journeysim.calibration.churn.cells import (
     DAYS_PER_MONTH,
+    Period,
     find_unit,
+    find_whole_periods,
     is_date,
     is_missing_date,
     name_unit,
@@ -349,6 +351,13 @@ def _read_dates(
 ) -> _Spells:
     """Read the dates of joining and leaving, and find the dates between which departures were recorded."""
     periods = table.read_periods(joined_at, left_at, table.find("as_of", table.has_dates))
+    if not (contracts and contracts.are_ends_planned) and (
+        leaving := find_whole_periods(periods[1], count * has_left)
+    ):
+        periods[1] = _widen_dates(table, left_at, periods[1], leaving)
+        # Those who join on the first of a month and leave on the last have stayed for all of it.
+        if leaving.keys() & (joining := find_whole_periods(periods[0], count)):
+            periods[0] = _widen_dates(table, joined_at, periods[0], joining)
     # On average, customers join halfway through the day, month or year that is recorded.
     joined, arrived, left = to_days(periods[0], 0), to_days(periods[0], 0.5), to_days(periods[1], 0.75)
     is_early = has_left & (to_days(periods[1], 1) <= joined)
@@ -394,6 +403,15 @@ def _read_dates(
         date.fromordinal(begin),
         date.fromordinal(end - 1),
     )
+
+
+def _widen_dates(
+    table: SheetTable, at: int | None, dates: Sequence[Period | None], whole: Mapping[Period | None, Period]
+) -> list[Period | None]:
+    """Replace a column's dates with the periods that they stand for, and note that it is read so."""
+    assert at is not None
+    table.add_detail(at, lazy_format("read as whole {}", name_unit(min(whole.values()).months)))
+    return [whole.get(each, each) for each in dates]
 
 
 def _find_end(

@@ -44,6 +44,7 @@ _SERIAL_ROWS, _MIN_SERIALS = 20_000, 8
 _MIN_LEG_SHARE, _MAX_LEG_GAP_S = 0.15, 3600
 _MAX_CATEGORIES = 60
 _MAX_STAFF_PER_ROW, _FEW_STAFF = 2 / 3, 20
+_MAX_ARRIVALS_PER_TICKET, _MAX_ARRIVALS_PER_TICKET_AND_NEED = 3, 1.25
 _MIN_EXPLAINED_VARIANCE = 0.15
 """Minimum share of the variance in log service time that a column of needs must explain."""
 
@@ -74,6 +75,22 @@ def find_categorical_columns(cells: pl.DataFrame, names: Collection[str]) -> lis
 def could_be_staff(column: pl.Series) -> bool:
     """Return whether a column's values repeat as those of employees do, unlike the ids of customers."""
     return column.drop_nulls().n_unique() <= max(_MAX_STAFF_PER_ROW * column.count(), _FEW_STAFF)
+
+
+def could_be_tickets(
+    column: pl.Series, arrived: pl.Series, place: pl.Series | None, need: pl.Series | None
+) -> bool:
+    """Return whether a column's values repeat as seldom within a day and branch as ticket numbers do.
+
+    A number can recur after a transfer or a recall, and each need can have its own series.
+    """
+    rows = pl.DataFrame({"id": column, "day": arrived.dt.date(), "arrived": arrived})
+    rows = rows.with_columns(place=place, need=need).drop_nulls(["id", "arrived"])
+    ticket = ["id", "day", "place"]
+    return rows.n_unique([*ticket, "arrived"]) <= max(
+        _MAX_ARRIVALS_PER_TICKET * rows.n_unique(ticket),
+        _MAX_ARRIVALS_PER_TICKET_AND_NEED * rows.n_unique([*ticket, "need"]),
+    )
 
 
 def parse_time_column(column: pl.Series, *, has_date_column: bool = False) -> ParsedTimes | None:

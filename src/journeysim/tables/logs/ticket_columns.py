@@ -127,6 +127,17 @@ class TicketColumnMatcher:
         if "total" in self.by_role.keys() - given.keys() and not known & set(_END_ROLES):
             self.by_role["service"] = self.by_role.pop("total")  # no evidence that it includes the wait
 
+    def list_guessed_ids(self) -> list[str]:
+        """Return the columns that are headed like ticket numbers, best first, unless the user named one."""
+        if "id" in self._given or "id" not in self.by_role:
+            return []
+        return [self.by_role["id"]] + [
+            name
+            for name in self.unassigned
+            if self._normalised.get(name) in self._names["id"]
+            or self._keywords.get(name) in self._words["id"]
+        ]
+
     def _infer_content_kinds(self, names: Sequence[str]) -> dict[str, set[ContentKind]]:
         """Infer from their values what some columns could hold."""
         has_day = "day" in self.by_role or any(

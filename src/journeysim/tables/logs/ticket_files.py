@@ -22,6 +22,7 @@ from journeysim.tables.logs.cell_roles import (
     RARE_SHARE,
     are_call_legs,
     compute_overlap_share,
+    could_be_tickets,
     infer_need_column,
     infer_outcome_column,
     infer_place_column,
@@ -53,6 +54,9 @@ START_FROM_FIFO_NOTE = gettext_noop(
 )
 NOT_STAFF_NOTE = gettext_noop(
     "column {} hardly ever repeats, so it does not name employees; if it does, add --column {}=NAME"
+)
+_NOT_TICKETS_NOTE = gettext_noop(
+    "column {} repeats too often within a day to be the ticket number; if it is, add --column {}=NAME"
 )
 _TOLERANCE_S = 2.0
 _UNIT_NAMES = {
@@ -109,6 +113,7 @@ class TicketFileReader(LogFileReader):
         Durations are in seconds. Category columns are also inferred from their values.
         """
         if "started" not in self._times:
+            self._choose_ticket_numbers(parsed)
             return
         if "site" in self.names:
             self.names.setdefault("place", self.names.pop("site"))
@@ -128,6 +133,21 @@ class TicketFileReader(LogFileReader):
         parsed |= {key: durations[key] for key in retained if key in durations}
         if {"started", "ended"} <= parsed.keys():
             self._infer_category_columns(parsed)
+        self._choose_ticket_numbers(parsed)
+
+    def _choose_ticket_numbers(self, parsed: Mapping[str, pl.Series]) -> None:
+        """Pass over the columns that are only headed like ticket numbers, lest they merge customers."""
+        names = self.names
+        may_be_events = "outcome" in names and not names.keys() & {*TIMESTAMP_ROLES[1:], *DURATION_ROLES}
+        if "arrived" not in parsed or may_be_events or IS_LEG_COLUMN in parsed:
+            return
+        place, need = self._get_column("place" if "place" in names else "site"), self._get_column("need")
+        for name in self._matcher.list_guessed_ids():
+            if could_be_tickets(self.table.cells[name], parsed["arrived"], place, need):
+                names["id"] = name
+                return
+            names.pop("id", None)
+            self.notes.append(lazy_format(_NOT_TICKETS_NOTE, name, "id"))
 
     def _get_column(self, role: str) -> pl.Series | None:
         """Return the log column that holds a given field, such as the arrival time, or None."""

@@ -390,3 +390,13 @@ def test_scenario_has_the_segments_and_an_edited_one_is_kept(tmp_path):
     path.write_text(edited, encoding="utf-8")
     assert fit.save(tmp_path / "ours.yaml").name == "ours-scenario-2.yaml"
     assert path.read_text(encoding="utf-8") == edited
+
+
+@pytest.mark.parametrize(("step", "shift_days"), [(1, 0), (1, 14), (1, -1), (3, 0), (3, -1)])
+def test_one_date_for_each_period_stands_for_all_of_it(step, shift_days):
+    dates = [date.fromisoformat(month(n * step, "%Y-%m-%d")) + timedelta(shift_days) for n in range(-20, 4)]
+    leavers = 1000 - count(step, 1000)
+    left = [day for day in dates[20:] for _ in range(leavers)]
+    fit = fit_churn(pl.DataFrame({"joined": dates[:20] * 50 + left, "left": left + [None] * 1000}))
+    assert fit.recorded_churn == pytest.approx(CHURN, abs=0.01)
+    assert "date of leaving (read as whole" in str(fit)

@@ -285,3 +285,20 @@ def test_assigned_column_can_be_in_only_one_file(tmp_path: Path) -> None:
     assert measures(log.tickets) == truth(came)
     with pytest.raises(InputError, match="has no such column"):
         read_log([first, second], columns={"arrived": "When"})
+
+
+@pytest.mark.parametrize(("other", "ids"), [("Note", 0), ("票号", 20)])
+def test_a_column_that_repeats_all_day_is_no_ticket_number(tmp_path: Path, other: str, ids: int) -> None:
+    rows = [[n % 2, f"A{n}", *(f"2027-03-01 09:{2 * n + at:02}" for at in range(3))] for n in range(20)]
+    path = write(tmp_path / "log.csv", f"Number,{other},Issued,Called,Finished", rows)
+    log = read_log(path)
+    assert log.tickets["id"].drop_nulls().n_unique() == ids
+    assert any("Number repeats too often" in line for line in log.reading)
+    assert read_log(path, columns={"id": "Number"}).tickets["id"].n_unique() == 2
+
+
+@pytest.mark.parametrize(("heading", "place"), [("Branch", "B0"), ("Service", None)])
+def test_branches_and_needs_can_share_ticket_numbers(tmp_path: Path, heading: str, place: str | None) -> None:
+    rows = [[n // 5, f"B{n % 5}", *(f"2027-03-01 09:{n + at:02}" for at in range(3))] for n in range(50)]
+    path = write(tmp_path / "log.csv", f"Number,{heading},Issued,Called,Finished", rows)
+    assert read_log(path, place=place).tickets["id"].n_unique() == 10
