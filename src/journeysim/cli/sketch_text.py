@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from journeysim.journey.sketches.kinds import name_loss
 from journeysim.journey.sketches.plan import Plan, is_unknown
 from journeysim.journey.sketches.waits import format_duration
 from journeysim.language import _, gettext_noop, join_with_commas, translate_lazy, translate_plural
@@ -53,7 +52,7 @@ def format_reading(plan: Plan, file_name: str) -> str:
         _("Endings"): [
             _label(
                 " → ".join(filter(None, (step.name, link.label))),
-                _("lost") if name_loss(steps, step, link) else _("won"),
+                _("lost") if link.loss else _mark(_("won"), is_guess=link.is_unclear),
             )
             for step in steps
             for link in step.links

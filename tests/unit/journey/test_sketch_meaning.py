@@ -267,12 +267,63 @@ def test_only_staff_work_takes_an_employee(text, staff):
         ("申请 --> 放款 & 驳回 --> 归档", ["驳回"]),
         ("Ask --> Sign & Failed --> Pay", []),
         ("申请 --> 不予受理", ["不予受理"]),
+        ("Ask --> Grant & Refuse --> A[Clerk tidies up] --> Post & Text", ["Refuse"]),
+        ("Ask --> Grant & Refuse --> A[Letter issued]", ["Refuse"]),
+        ("Ask --> Sign & Failed --> A[End of process]", ["Failed"]),
+        ("申请 --> 放款 & 驳回 --> 柜员整理资料 --> 流程结束", ["驳回"]),
+        ("Ask --> Sign & Refuse\nRefuse --> Q{Appeal?} -->|no| End\nQ -->|yes| Ask", ["Refuse"]),
+        ("Ask --> Q{Declined?} -->|no| Pay --> Tidy\nQ -->|yes| Tidy", ["Declined? yes"]),
+        ("Ask --> Q{Eligible for a gift?} -->|no| Pay\nQ -->|yes| Wrap --> Pay", []),
+        ("Ask --> Q{Approved?} -->|no| Tidy\nQ -->|yes| Pay --> Tidy", ["Approved? no"]),
+        ("Ask --> Sign & Reject --> A[Ticket resolved]", ["Reject"]),
+        ("Ask --> Sign & Reject\nReject --> Ask", []),
+        ("Ask --> Sign & Reject\nReject --> Correct --> Sign", []),
+        ("Ask --> Q{Complete?} -->|no| Copy --> Stamp\nQ -->|yes| Stamp", []),
+        ("Ask --> A[Show the declined payment] --> Pay & Sign", []),
     ],
 )
 def test_lost_endings(chart, lost):
     assert [
         name for name, each in parse_journey(render(chart)).outcomes.items() if each.kind == "loss"
     ] == lost
+
+
+@pytest.mark.parametrize(
+    ("chart", "files"),
+    [
+        (
+            "A[Clerk asks] --> B[Guest leaves] --> C[Clerk scans] --> D[Case closed]",
+            ["Clerk scans", "Case closed"],
+        ),
+        ("柜员受理 --> 客户离开网点 --> 柜员录入 --> 客户返回网点 --> 柜员核对", ["柜员录入"]),
+        ("Ask --> Leave -->|2 days| Assess -->|1 day| Collect", ["Assess"]),
+        ("Ask --> Leave & Scan\nLeave --> Scan", ["Scan 2"]),
+        ("Ask --> A[Scan once the guest has left]", ["Scan once the guest has left"]),
+        ("Greet --> Ask --> Pay & A[Go home]\nA --> Ask", []),
+        ("Ask --> A[Guest leaves the keys] --> B[Clerk leaves] --> Scan", []),
+        ("Step|Who\nAsk|Clerk\nLeave|Me\nScan|Clerk\nTalk|Me, Clerk", ["Scan"]),
+    ],
+)
+def test_nobody_queues_after_leaving(chart, files):
+    points = parse_journey(render(chart)).touchpoints
+    assert [name for name, point in points.items() if point.without_customer] == files
+
+
+@pytest.mark.parametrize(
+    ("chart", "unclear"),
+    [
+        ("Ask --> Booked & A[No slot available]", ["No slot available"]),
+        ("Ask --> Booked & A[Fully booked] --> Tidy", ["Fully booked"]),
+        ("Ask --> Pay & Referred --> Leave", ["Referred"]),
+        ("申请 --> 预约成功 & 名额已满", ["名额已满"]),
+        ("Ask --> Pay & Refused", []),
+        ("Ask --> Weigh & Measure --> Stamp", []),
+    ],
+)
+def test_unclear_endings_are_guesses(chart, unclear):
+    plan = plan_map(read(chart), ())
+    assert [note.place for note in plan.sketch.guesses] == unclear
+    assert render_sketch("Test", plan).count("outcome: completed  # guess") == len(unclear)
 
 
 @pytest.mark.parametrize("mark", ["<sup>3</sup>", "[^a]", "³", "*", " [3]"])

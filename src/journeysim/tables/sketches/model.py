@@ -42,6 +42,8 @@ class Link:
     delay: WrittenDuration | None = None
     label: str = ""  # the link's other words, such as "Approved? no"
     is_guess: bool = False  # whether the share or the destination is a guess
+    loss: str = ""  # the words that make a way out of the journey a loss
+    is_unclear: bool = False  # whether it is only a guess that a way out is won
 
 
 @dataclass(eq=False)

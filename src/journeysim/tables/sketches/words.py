@@ -99,16 +99,18 @@ LEAVING = _compile(
     r"(leave|exit)(?!s? (a|feedback|review|interview|request)\b)|depart|go(es)? home", "离[开店场院]"
 )
 RESULT = re.compile(
-    r"(\w\w[^\We]ed|\b(complete|done|sent|paid|ready|success(ful)?|end)|成功|完[成毕]|结束|办结)\W*$",
+    r"(\w\w[^\We]ed|\b(complete|done|sent|paid|ready|success(ful)?|end)|成功|完[成毕]|结束|办结)\W*$"
+    r"|^end of\b|\b(process|journey|visit|case) ends$|^no |^(暂?无|没有)",
     re.IGNORECASE,
 )
 """The end of a state's name, such as "Account opened"."""
 STATE = _compile(r"(?<=\w )(received|complete|successful)$", "(?<![核查认])(成功|完[成毕])$")
 """The end of a name that is no work even in the middle of a journey, unlike "ID checked"."""
 CLOSING = _compile(
-    r"notif(y|ie|ied|ication)|inform(ed)?|archived?|(case|file|ticket) closed"
-    "|closes? (the )?(case|file|ticket)",
-    "通知|告知|归档|结案",
+    r"notif(y|ie|ied|ication)|inform(ed)?|archived?|(case|file|ticket) (closed|resolved)"
+    "|closes? (the )?(case|file|ticket)|letter|notice|survey|feedback|goodbye"
+    "|(record|log|file|update)s? (the )?(case|file|record|result|outcome|decision|visit|crm)",
+    "通知|告知|归档|存档|结案|评价|回访|送别|(记录|登记)结果",
 )
 """What is done at the end of a case, whether it was won or lost."""
 AUTOMATIC = _compile("^(ai|automat(ic|ed|ically))|^auto(?=-)", "^自动(?!.*机)")
@@ -150,7 +152,61 @@ LOSS = _compile(
     "|退[回件]|[改择][日天]|(?<!欢迎)(?<!欢迎下次)再来"
     "|(通过|合格|符合|批准|齐全|有效|成功).*否$",
 )
-SUCCESS = _compile("(approved|opened|issued|granted|delivered|resolved|success(ful)?)$", "成功$")
+SETBACK = _compile(
+    r"(cancel|expir|fail|availab)\w*|lost|cannot|can't|unable|sorry|unsuccessful|unavailable"
+    r"|out of stock|(?<!(approved|eligible|accepted)\? )no$",
+    "失败|取消|无法|退[回件]|齐全|有效|成功",
+)
+"""The words of `LOSS` that a case can get over, unlike being declined or turned away."""
+REMEDY = _compile(
+    r"(re-?(submit|appl|tr[yi])|overr[iu]|overturn|escalat)\w*|correct|fix(es)?|a?mend|instead"
+    "|manual(ly)? (review|check)|pays? (in |by |with )?cash|customer (returns|comes back)",
+    "补[正充齐交件]|重新|修改|改[用为]|人工[审复]",
+)
+"""What gives a declined case another chance."""
+_SUCCESS = _compile(
+    r"(approved|opened|issued|granted|delivered|resolved|success(ful)?)$|^accept(ed)?$|disburs\w+|pays? out"
+    r"|(open|issue|grant|approve|accept|sign|hands? over)s? (\w+ ){0,2}(account|card|loan|offer|contract)",
+    "成功$|通过$|批准$|接受$|放款|[发开领]卡$|开户$|签约",
+)
+SERVED = _compile(
+    r"(pay|sign|collect|deposit|confirm|book|serve|deliver|approv|accept|activat|solve)(e|e?d)?|paid|buy"
+    "|completed?|grant|hands? over|receipt",
+    "办[理结妥]|完成|领取|[存取付]款|支付|缴费|签[字署订]|确认|激活|发放",
+)
+"""What shows that customers got what they came for, but undoes no loss."""
+NEGATION = _compile(
+    r"no|not|none|nobody|never|\w+n['’]t|fully booked|sold out", "[无没未不]|(?<!是)否|[已约]满"
+)
+QUESTION = re.compile(r"[?？]| or |\b(if|whether)\b|是否|或", re.IGNORECASE)
+_DEPARTURE = _compile(
+    r"(leave|left|exit|depart)s?(?=\W*$|,| (with|without|and|after|happy|satisfied|angry)\b"
+    r"| (the )?(bank|branch|store|shop|clinic|hospital|restaurant|office|building|premises)\b)"
+    "|go(es)? (home|away)|hangs? up|walks? (out|away)",
+    "离[开店场院行](?!柜|窗|家)|回家|挂[断机]",
+)
+_DISMISSAL = _compile(r"(turn|sen[dt])\w* (\w+ ){0,2}(away|home)", "劝[离退返]")
+AFTERWARDS = _compile(
+    "(after|once) (the )?(customer|client|patient|guest) (has )?(left|leave|gone)", r"离[开店]\w{0,2}后"
+)
+RETURNING = _compile("return|(come|go)e?s? back|revisit|(next|second) visit", "返回|回到|再次?[来到]|到店")
+MEETING = _compile(
+    r"^(collect|pick up|sign(?!s? off)|pay(?!s? out)|attend|visit)|meet(ing)?|greet|welcome|interview"
+    r"|consultation|explain|serve|hands? (over|out)|(with|calls?|phones?) (the )?(customer|client|patient)",
+    "领[取卡]|取[卡件]|签约|接待|交付|讲解",
+)
+"""Staff work for which the customer has to be there."""
+AT_HOME = _compile("receive|get|read|hear|home|survey|feedback|rate", "收到|[在回]家|评价")
+
+
+def is_success(text: str) -> bool:
+    """Return whether a text says that a case is won, as "Card issued" does and "Letter issued" does not."""
+    return bool(_SUCCESS.search(text)) and not any(kind.search(text) for kind in (LOSS, NEGATION, CLOSING))
+
+
+def is_departure(name: str, subject: str) -> bool:
+    """Return whether a step's name says that the customer goes away, or is sent away."""
+    return bool(_DISMISSAL.search(name) or (_DEPARTURE.search(name) and not JOB.search(subject)))
 
 
 def is_actor(text: str) -> bool:
