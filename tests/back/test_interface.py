@@ -10,6 +10,7 @@ from tools.interface import (
     find_breaking_changes,
     format_interface,
     merge_interfaces,
+    read_declared_kinds,
     read_interface,
 )
 
@@ -41,3 +42,10 @@ def test_removed_and_newly_required_items_are_breaking_changes(
     listed = {"f()": {"1:a!", "b"}}
     assert find_breaking_changes(listed, now) == lost
     assert find_breaking_changes(merge_interfaces(listed, now), now) == lost
+
+
+def test_findings_keep_their_fields():
+    released = {place: words for place, words in read_interface().items() if place.startswith("finding ")}
+    declared = {f"finding {kind}": {"kind", *facts} for kind, facts in read_declared_kinds().items()}
+    assert "largest" in released["finding npv"] & released["finding npv_parts"]
+    assert not find_breaking_changes(released, declared)

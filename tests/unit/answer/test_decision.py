@@ -13,6 +13,7 @@ import pytest
 from tests.conftest import ROOT
 from tests.support.answers import explain_choice
 from tests.support.synthetic_runs import make_run
+from tools.interface import read_declared_kinds
 
 from journeysim.answer import (
     choose_answer_heading,
@@ -207,19 +208,6 @@ def test_decision_is_immutable_json_data_in_no_language():
 def parse_decision_modules():
     paths = (ROOT / "src/journeysim/answer/decision").glob("*.py")
     return [node for path in paths for node in ast.walk(ast.parse(path.read_text("utf-8")))]
-
-
-def read_declared_kinds():
-    """Return the names of the facts of each kind of finding."""
-    tree = ast.parse((ROOT / "src/journeysim/answer/decision/kinds.pyi").read_text("utf-8"))
-    entries = [node.args for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
-    declared = [
-        (kind, {fact.arg for fact in entry.kwonlyargs})
-        for entry in entries
-        for kind in re.findall(r"'(\w+)'", ast.unparse(entry.posonlyargs[1].annotation))
-    ]
-    assert len(declared) == len(dict(declared))
-    return dict(declared)
 
 
 def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
