@@ -352,3 +352,20 @@ def test_chinese_does_not_call_every_success_a_sale() -> None:
     package = ROOT / "src/journeysim"
     files = [package / "metrics.yaml", *package.glob("language/zh/*.po")]
     assert [file.name for file in files if "成交" in file.read_text(encoding="utf-8")] == []
+
+
+@pytest.mark.parametrize(
+    ("template", "values", "text"),
+    [
+        ("{} months", [1], "1 month"),
+        ("{} months", [11], "11 months"),
+        ("{:.1f} months", [1], "1.0 months"),
+        ("{:,} customers on {} typical days", [1001, 1], "1,001 customers on 1 typical day"),
+        ("only {} days are open", [1], "only 1 day is open"),
+        ("{} more people join", [1], "1 more person joins"),
+        ("{} to {} days", [0.5, 1], "0.5 to 1 days"),
+        ("found {} after {} rows", ["1 days", 2], "found 1 days after 2 rows"),
+    ],
+)
+def test_count_of_one_takes_the_singular(template, values, text):
+    assert lazy_format(template, *values) == get_translations("en").gettext(template).format(*values) == text

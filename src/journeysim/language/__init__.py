@@ -35,6 +35,7 @@ from gettext import NullTranslations
 from pathlib import Path
 from typing import Literal, cast, get_args
 
+from journeysim.language.counts import has_count
 from journeysim.language.po_files import read_po_folder
 from journeysim.language.wording import (
     LabelledTemplate,
@@ -175,7 +176,8 @@ _WAITING_VOCABULARY = {
 def _adapt_message(language: str, message: str) -> str:
     """Replace the standard terms in a translated message with a journey map's custom terms.
 
-    A message with placeholders becomes a `LabelledTemplate` if it is Chinese or the map has labels.
+    A message with placeholders becomes a `LabelledTemplate` if it is Chinese, has a count or the map has
+    labels.
     """
     wording = MapLanguage.wording
     if isinstance(language, MapLanguage):
@@ -183,7 +185,7 @@ def _adapt_message(language: str, message: str) -> str:
         for default_term, replacement in _WAITING_VOCABULARY.get(language.waiting_style, {}).items():
             message = message.replace(default_term, replacement)
         message = wording.reword(message, language)
-    if not ((wording.labels or language == "zh") and "{" in message):
+    if not ("{" in message and (wording.labels or language == "zh" or has_count(message))):
         return message
     template = LabelledTemplate(message)
     template.wording = wording
@@ -252,7 +254,7 @@ def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
     """
     if isinstance(sentence, LazyMessage):
         return sentence
-    text = LazyMessage(sentence.format(*args, **kwargs) if args or kwargs else sentence)
+    text = LazyMessage(_adapt_message("en", sentence).format(*args, **kwargs) if args or kwargs else sentence)
     text.template, text.args, text.kwargs = sentence, args, kwargs
     return text
 

@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from string import Formatter
 from typing import Any, NamedTuple
 
+from journeysim.language.counts import agree_with_count
+
 
 def capitalise(text: str) -> str:
     """Return a text with its first letter in upper case and all other letters unchanged."""
@@ -170,7 +172,8 @@ class LabelledTemplate(str):
 
     A name stays unchanged where users must type it, as in ``--option {name}`` or ``staff.{group}.count``.
     Dates, times and Latin names are set off from Chinese text by spaces. To build an identifier, which gets
-    neither labels nor spaces, call ``str.format(template, ...)``.
+    neither labels nor spaces, call ``str.format(template, ...)``. A plural after a count of one becomes
+    a singular.
     """
 
     __slots__ = ("wording",)
@@ -181,7 +184,7 @@ class LabelledTemplate(str):
         formatter, pieces = Formatter(), list[str]()
         fields, literals, position = list(formatter.parse(self)), "", 0
         for index, (literal, key, specification, conversion) in enumerate(fields):
-            pieces.append(literal)
+            pieces.append(agree_with_count("".join(pieces[:-1]), pieces[-1], literal) if pieces else literal)
             literals += literal
             if key is None:
                 continue
