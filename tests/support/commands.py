@@ -36,7 +36,7 @@ def journeysim(
     """
     out, err, code = io.StringIO(), Terminal() if at_terminal else io.StringIO(), 0
     with (
-        signals_restored(),
+        _passing_on_ctrl_c(),
         contextlib.chdir(folder),
         mock.patch.object(sys, "argv", ["journeysim", *arguments]),
         mock.patch.dict(os.environ, COLUMNS=str(columns)),
@@ -49,6 +49,22 @@ def journeysim(
         except SystemExit as left:
             code = int(left.code or 0)
     return CompletedProcess(arguments, code, out.getvalue(), err.getvalue())
+
+
+@contextlib.contextmanager
+def _passing_on_ctrl_c() -> Iterator[None]:
+    """Stop the suite after a real Ctrl-C, which a command would turn into an exit code."""
+    pressed = []
+
+    def interrupt(number, _frame):
+        pressed.append(number)
+        raise KeyboardInterrupt
+
+    with signals_restored():
+        signal.signal(signal.SIGINT, interrupt)
+        yield
+    if pressed:
+        raise KeyboardInterrupt
 
 
 @contextlib.contextmanager
