@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pickle
 import shutil
+import sys
 import warnings
+from dataclasses import replace
 
 import pytest
 from tests.support.market.small_town import BRANCH, simulate, town
@@ -14,6 +16,7 @@ from journeysim import InputError, InputWarning, JourneySimError, MarketRules, r
 from journeysim.answer.metric_columns import build_column
 from journeysim.metric_table import list_metric_names, suggest_metric
 from journeysim.scenario import find_option_effect
+from journeysim.utils.results import Result
 
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
 SMALL = {"options": OPTIONS, "days": 1, "replications": 2}
@@ -203,3 +206,25 @@ def test_a_ranking_of_branches_warns_that_it_ignores_variants(tmp_path):
         pytest.raises(InputError, match="budget"),
     ):
         search.rank_branches(question, budget=1000)
+
+
+def test_runs_and_comparisons_are_compared_by_value(run, market):
+    again, other = simulate(BRANCH, **SMALL, steps=True), replace(run, metrics=run.metrics.head(-1))
+    assert [None, market, other, again].index(run) == 3
+    assert pickle.loads(pickle.dumps(market)) == market
+    first, second, third = (journeysim.VariantComparison("", "", {"a": each}) for each in (run, again, other))
+    assert first == second != third
+
+
+def test_python_has_no_name_from_which_to_derive_a_second_hint(run):
+    for owner in (journeysim, run, run.scenario.baseline_option.journey):
+        with pytest.raises(AttributeError, match="no attribute 'stats'; ") as caught:
+            _ = owner.stats
+        assert caught.value.name is None
+
+
+def test_to_pandas_says_what_to_install(run, monkeypatch):
+    monkeypatch.setitem(sys.modules, "pandas", None)
+    for result in (run, journeysim.VariantComparison("", "", {"a": run}), Result()):
+        with pytest.raises(ModuleNotFoundError, match="pip install pandas"):
+            result.to_pandas()

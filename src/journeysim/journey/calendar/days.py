@@ -181,6 +181,12 @@ class Calendar:
         last = date(min(max(years), min(years) + 3), 12, 31)
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
+    def follows_country(self, keys: Iterable[str]) -> bool:
+        """Return whether some day selectors refer to the country's holidays or working weekends."""
+        terms = (term for key in keys for term in parse_day_terms(key, self.names))
+        used = {re.sub("^(after|before) ", "", item) for term in terms for item in self._expand_term(term)}
+        return bool(self._country) and not used.isdisjoint(COUNTRY_DAY_TERMS.keys() - self.names.keys())
+
     def _expand_term(self, term: str) -> list[str]:
         """Expand a user-defined name for a set of days into the days that the name stands for.
 

@@ -32,6 +32,10 @@ _PART_OF_DAY = re.compile(r"(?i)afternoon|half|from \d")
 """Pattern for the English names of half-day holidays, on which banks open in the morning."""
 _US_TERRITORIES = ("AS", "GU", "MP", "PR", "UM", "VI")
 """Regions of the United States whose banks also close on local holidays."""
+_MAKE_UP_DAYS_SINCE = 2026
+CHINA = ("CN", "CHN")
+FORMER_RULE = " (0.10)"
+"""Marks the country of a run that was saved when weekends at either end of a break were no holidays."""
 
 
 def is_supported_country(code: str) -> bool:
@@ -57,7 +61,7 @@ def _load_holidays(code: str, language: str, category: str = "public") -> Holida
     # Imported lazily, because the import takes 0.2 s and few maps need it.
     from holidays import country_holidays
 
-    country, _, region = code.partition("-")
+    country, _, region = code.removesuffix(FORMER_RULE).partition("-")
     calendar = country_holidays(country, subdiv=region or None)
     if _follows_federal_reserve(code):
         return country_holidays(country, observed=False)
@@ -130,13 +134,12 @@ def is_weekend_schedule_missing(code: str, year: int) -> bool:
     """Return whether a year's list of weekend working days is missing.
 
     This applies only to countries, such as China, where people work on some weekends to make up for holidays.
+    A country that has had none since `_MAKE_UP_DAYS_SINCE`, such as Taiwan, is taken to have none.
     """
     calendar = _load_holidays(code, "en")
-    recent_years = range(year - 5, year + 1)
-    for recent in recent_years:
-        calendar.get(date(recent, 1, 1))  # looking up a date loads its year
-    worked = {day.year for day in calendar.weekend_workdays if day.year in recent_years}
-    return bool(worked) and year not in worked
+    for each in range(_MAKE_UP_DAYS_SINCE, year + 2):
+        calendar.get(date(each, 1, 1))  # looking up a date loads its year
+    return _MAKE_UP_DAYS_SINCE <= max((day.year for day in calendar.weekend_workdays), default=0) < year
 
 
 @lru_cache(maxsize=8192)
@@ -144,13 +147,23 @@ def is_public_holiday(code: str, day: date) -> bool:
     """Return whether a date is a public or bank holiday in a country.
 
     In countries with make-up working weekends, a weekend between two holidays also counts as a holiday.
+    China's official breaks include the free weekend days at either end too.
     """
     if _is_holiday(code, day):
         return True
     calendar = _load_holidays(code, "en")
     if not is_weekend(code, day) or is_working_weekend(code, day) or not calendar.weekend_workdays:
         return False
+    if code in CHINA:
+        return any(_adjoins_holiday(code, day, step) for step in (-_DAY, _DAY))
     return all(_skip_weekend(code, day, step) in calendar for step in (-_DAY, _DAY))
+
+
+def _adjoins_holiday(code: str, day: date, step: timedelta) -> bool:
+    """Return whether only free weekend days lie between a date and a holiday in one direction."""
+    while is_weekend(code, day) and not is_working_weekend(code, day) and not _is_holiday(code, day):
+        day += step
+    return _is_holiday(code, day)
 
 
 def _skip_weekend(code: str, day: date, step: timedelta) -> date:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from itertools import groupby, pairwise
 from typing import TypeVar
@@ -17,6 +17,7 @@ from journeysim.journey.calendar.days import (
     parse_day_terms,
 )
 from journeysim.journey.calendar.public_holidays import (
+    FORMER_RULE,
     find_regions_on_holiday,
     get_holiday_name,
     has_bank_holiday_data,
@@ -27,7 +28,15 @@ from journeysim.journey.checks.channel_hours import count_out_of_hours_arrivals
 from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
 from journeysim.journey.checks.workload import list_arrival_sources
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, get_language, gettext_noop, join_with_commas, lazy_format
+from journeysim.language import (
+    _,
+    get_language,
+    gettext_noop,
+    join_messages,
+    join_with_commas,
+    lazy_format,
+    translate_lazy,
+)
 from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS, format_time
 
 GroupKey = TypeVar("GroupKey", bound=Hashable)
@@ -242,14 +251,28 @@ def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:
                 "{region}"
             )
             notes.append(text.format(day=day, regions=_(", ").join(regions[:5]), region=regions[0]))
-    for year in sorted({day.year for day in days}):
+    gaps = describe_calendar_gaps(country, {day.year for day in days})
+    return [*notes, *(translate_lazy(join_messages(gap)) for gap in gaps)]
+
+
+def describe_calendar_gaps(country: str, years: Iterable[int]) -> Iterator[tuple[str, str]]:
+    """Yield what the holiday data of a country lacks in some years, each with its remedy."""
+    for year in sorted(years):
         if not has_holiday_data(country, year):
-            text = _("{country}: there is no holiday data for {year}; list the closed dates under hours")
-            notes.append(text.format(country=country, year=year))
+            problem = lazy_format("{}: there is no holiday data for {}", country, year)
+            yield problem, lazy_format("list the closed dates under hours")
         elif is_weekend_schedule_missing(country, year):
-            text = _("{country} has not yet announced its make-up working weekends for {year}")
-            notes.append(text.format(country=country, year=year))
-    return notes
+            problem = lazy_format(
+                "{} has no holiday schedule for {} yet, so that year has only the statutory holidays and no "
+                "working weekends",
+                country.removesuffix(FORMER_RULE),
+                year,
+            )
+            hint = lazy_format(
+                "once it is announced, run pip install --upgrade holidays, or list the dates of holiday and "
+                "working weekend under day_types"
+            )
+            yield problem, hint
 
 
 def _format_roster(name: str, steps: StepFunction, hours: OpeningHours) -> str:

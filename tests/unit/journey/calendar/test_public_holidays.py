@@ -9,6 +9,7 @@ import pytest
 from tests.support.strategies import to_text
 from tests.unit.journey.calendar.test_days import branch
 
+import journeysim
 from journeysim.errors import InputError
 from journeysim.journey import (
     Journey,
@@ -42,7 +43,7 @@ def test_china_has_working_weekends_around_national_day():
         "0930",
     ]
     assert [f"{day:%m%d}" for day in dates if journey.calendar.holds("节假日", day)] == [
-        "0925", "1001", "1002", "1003", "1004", "1005", "1006", "1007",
+        "0925", "0926", "0927", "1001", "1002", "1003", "1004", "1005", "1006", "1007",
     ]  # fmt: skip
 
 
@@ -94,7 +95,7 @@ def test_banks_close_on_bank_holidays_but_not_half_days():
             date(2027, 12, 13),
             "IE: only public holidays are included; there is no data on additional bank holidays",
         ),
-        ("CN", date(2028, 1, 3), "CN has not yet announced its make-up working weekends for 2028"),
+        ("CN", date(2040, 1, 3), "CN has no holiday schedule for 2040 yet"),
     ],
 )
 def test_calendar_notes_missing_holiday_data(country, first, note):
@@ -159,3 +160,28 @@ def test_a_year_beyond_the_holiday_data_is_noted():
     assert [note for note in notes if "no holiday data" in note] == [
         f"LK: there is no holiday data for {last + 1}; list the closed dates under hours"
     ]
+
+
+def test_china_closes_on_exactly_the_official_days_off_of_2027():
+    breaks = {(1, 1): 3, (2, 5): 9, (4, 3): 3, (5, 1): 5, (6, 9): 1, (9, 15): 1, (10, 1): 7}
+    official = {date(2027, *first) + timedelta(n) for first, length in breaks.items() for n in range(length)}
+    calendar, year = in_country("CN").calendar, (date(2027, 1, 1) + timedelta(n) for n in range(360))
+    assert {day for day in year if calendar.holds("holiday", day)} == official
+
+
+@pytest.mark.parametrize(
+    ("country", "year", "closed", "day_types", "warns"),
+    [
+        ("CN", 2040, "节假日", {}, True),
+        ("CN", 2040, "rest", {"rest": "holiday"}, True),
+        ("CN", 2027, "holiday", {}, False),
+        ("CN", 2040, "sun", {}, False),
+        ("CN", 2040, "holiday", {"holiday": "2040-02-02"}, False),
+        ("TW", 2027, "holiday", {}, False),
+        ("DE", 2040, "holiday", {}, False),
+    ],
+)
+def test_run_warns_if_it_needs_a_schedule_that_is_missing(country, year, closed, day_types, warns):
+    data = branch(country=country, days=day_types, hours={"mon-fri": "09:00-17:00", closed: "closed"})
+    scenario = journeysim.what_if(data, start_date=f"{year}-02-01", days=5)
+    assert any(f"no holiday schedule for {year}" in each.problem for each in scenario.warnings) == warns
