@@ -277,6 +277,8 @@ def test_only_staff_work_takes_an_employee(text, staff):
         ("Ask --> Q{Approved?} -->|no| Tidy\nQ -->|yes| Pay --> Tidy", ["Approved? no"]),
         ("Ask --> Sign & Reject --> A[Ticket resolved]", ["Reject"]),
         ("Ask --> Sign & Reject\nReject --> Ask", []),
+        ("Ask --> Pack & Declined\nDeclined --> A[Pay with another card] --> Pack --> Leave", []),
+        ("申请 --> 交付现金 & 拒绝\n拒绝 --> 经理签字 --> 交付现金 --> 离开", []),
         ("Ask --> Sign & Reject\nReject --> Correct --> Sign", []),
         ("Ask --> Q{Complete?} -->|no| Copy --> Stamp\nQ -->|yes| Stamp", []),
         ("Ask --> A[Show the declined payment] --> Pay & Sign", []),

@@ -133,7 +133,8 @@ class _Paths:
         is_last = len(self._reachable[shared]) == 1
         if result.kind != "refused" and is_last and (result.loss or words.NEGATION.search(result.text)):
             return _Result("unclear", result.text)
-        return result if result.kind == "refused" else _Result()
+        is_served = not is_last and words.HANDOVER.search(shared.name) and not _is_closing(shared)
+        return result if result.kind == "refused" and not is_served else _Result()
 
     def _finish(self, step: Step, link: Link, result: _Result) -> _Result:
         """Return the final result. In the only ending, "Cancel the card" is what customers came for."""

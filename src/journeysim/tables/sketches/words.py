@@ -160,8 +160,9 @@ SETBACK = _compile(
 """The words of `LOSS` that a case can get over, unlike being declined or turned away."""
 REMEDY = _compile(
     r"(re-?(submit|appl|tr[yi])|overr[iu]|overturn|escalat)\w*|correct|fix(es)?|a?mend|instead"
-    "|manual(ly)? (review|check)|pays? (in |by |with )?cash|customer (returns|comes back)",
-    "补[正充齐交件]|重新|修改|改[用为]|人工[审复]",
+    "|manual(ly)? (review|check)|pays? (in |by |with )?cash|customer (returns|comes back)"
+    "|(with|uses?|tries) (another|a different)",
+    "补[正充齐交件]|重新|修改|改[用为]|人工[审复授]|换[一用卡]",
 )
 """What gives a declined case another chance."""
 _SUCCESS = _compile(
@@ -175,6 +176,8 @@ SERVED = _compile(
     "办[理结妥]|完成|领取|[存取付]款|支付|缴费|签[字署订]|确认|激活|发放",
 )
 """What shows that customers got what they came for, but undoes no loss."""
+HANDOVER = _compile("hands? over|dispense|deliver", "交付|发放")
+"""Shared work that a case reaches only if its refusal has been overcome."""
 NEGATION = _compile(
     r"no|not|none|nobody|never|\w+n['’]t|fully booked|sold out", "[无没未不]|(?<!是)否|[已约]满"
 )
