@@ -28,7 +28,7 @@ from journeysim.journey.yaml.reader import (
     get_nested,
     parse_document,
 )
-from journeysim.journey.yaml.scalars import is_duration
+from journeysim.journey.yaml.scalars import as_calendar_days, is_duration
 
 CHANGE_KEYS = ("set", "add", "remove")
 
@@ -78,7 +78,7 @@ def _to_relative_change(amount: Any) -> str | None:
         amount = f"{float(amount):+.12f}".rstrip("0").rstrip(".")
     elif isinstance(amount, timedelta):
         amount = to_plain_data(amount)
-    if is_duration(amount):
+    if is_duration(as_calendar_days(amount) or amount):
         return f"{ADD_DURATION}{amount}"
     match = re.fullmatch(r"([+-]?)([0-9]+(?:\.[0-9]+)?%?)", amount) if isinstance(amount, str) else None
     return None if match is None else f"{match[1] or '+'}{match[2]}"

@@ -238,6 +238,8 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
     match parts:
         case ["arrivals", key, *rest] if _is_time_or_day(key, data):
             return ["arrivals", "per_hour", key, *rest]
+        case ["staff", name] if name in get_entries(data, "staff") and _is_number_or_change(value):
+            return [*parts, "count"]
         case ["touchpoints", _, "queue", *rest] if rest or isinstance(value, dict):
             queue = get_nested(data, parts[:3])
             if str(queue) in get_entries(data, "queues") and queues.count(queue) == 1:
@@ -250,6 +252,10 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
             ):
                 return [*outer, *family, key]
     return parts
+
+
+def _is_number_or_change(value: Any) -> bool:
+    return isinstance(value, int | float) or (isinstance(value, str) and value.startswith(("+", "-")))
 
 
 def _find_first_path(value: Any) -> str:

@@ -131,7 +131,7 @@ def test_value_can_change_by_percentage(city: Journey) -> None:
     assert [rate for _, rate in after.per_hour_on(date(2027, 1, 4))] == pytest.approx([22 * 1.2, 44 * 1.2])
     assert after.touchpoints["vip_counter"].service_time.mean_min() == pytest.approx(6.3)
     assert "a percentage change needs an existing number" in get_error_message(
-        city, {"touchpoints.counter.service_time": "-10%"}
+        city, {"touchpoints.counter": "-10%"}
     )
 
 
