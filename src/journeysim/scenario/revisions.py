@@ -113,6 +113,8 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any], changes: 
         section=adopted.section,
     )
     file = source.file.model_copy(update={key: getattr(checked, key) for key in (*written, *outdated)})
+    if "market" in written:
+        source = replace(source, replaced_market=source.document.data.get("market"))
     return _reload(scenario, replace(source, document=document, file=file))
 
 

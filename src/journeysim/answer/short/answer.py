@@ -13,9 +13,10 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.short.asked import Opening, answer_questions
 from journeysim.answer.short.cells import AnswerRow
-from journeysim.answer.short.notes import write_footer, write_notes
+from journeysim.answer.short.notes import MAX_NOTES, write_footer, write_notes
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import build_table
+from journeysim.answer.short.unasked import qualify_choice, write_side_effect_note
 from journeysim.answer.short.verdict import write_verdict
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.answer.wording.sentences import TechnicalNote
@@ -38,6 +39,7 @@ class ShortAnswer:
     notes: tuple[str, ...]
     footer: tuple[str, ...]
     lines: tuple[str, ...]  # YAML to copy
+    side_effects: str = ""  # the first note, if it is on side effects; pictures show no other
 
     def list_columns(self, options: Iterable[str]) -> list[str]:
         """Return the baseline, followed by some options in the order of the scenario."""
@@ -92,13 +94,16 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
     # A search has already chosen by its own targets.
     if questions := [each._replace(direction=0) if saved else each for each in read_questions(run.scenario)]:
         opening = answer_questions(ranking, questions, opening, reader)
+    first = qualify_choice(opening.verdict[0], run.scenario, ranking.decision.option)
+    side_effects = write_side_effect_note(run.scenario, ranking.subject)
     return ShortAnswer(
-        verdict=(mark_illustration(opening.verdict[0], run.scenario.spoken()), *opening.verdict[1:]),
+        verdict=(mark_illustration(first, run.scenario.spoken()), *opening.verdict[1:]),
         baseline=card.baseline.name,
         options=tuple(option.name for option in card.others),
         shown=tuple(option.name for option in ranking.options),
         rows=opening.rows,
-        notes=opening.notes,
+        notes=(*filter(None, (side_effects, *opening.notes)),)[:MAX_NOTES],
+        side_effects=side_effects,
         footer=write_footer(ranking, reader),
         lines=card.suggest_outcome_yaml()
         if Finding.of("define_outcomes") in ranking.decision.reasons

@@ -67,6 +67,8 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     for variant, answer in others:
         own = (note for note in answer.notes if note not in first.notes)
         notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
+    admitted = [each.side_effects for each in (first, *dict(others).values()) if each.side_effects]
+    notes.sort(key=lambda note: not note.endswith((*admitted,)))
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
         first,
@@ -75,6 +77,7 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
         else (mark_illustration(verdict[0]), *verdict[1:]),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
         notes=(*notes,)[:MAX_NOTES],
+        side_effects=notes[0] if admitted else "",
         footer=(scope, *first.footer),
     )
 

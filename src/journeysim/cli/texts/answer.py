@@ -95,7 +95,8 @@ def format_preliminary_answer(run: Run, width: int, max_lines: int) -> str:
     first = _("Preliminary answer after {n} of {asked} simulations. It may still change.").format(
         n=run.scenario.replications, asked=run.asked
     )
-    answer = replace(build_short_answer(run), notes=(), footer=(), lines=())
+    answer = build_short_answer(run)
+    answer = replace(answer, notes=answer.notes[: bool(answer.side_effects)], footer=(), lines=())
     lines = [*wrap_text(first, "", width), "", *lay_out_answer(answer, "", width)]
     return "\n".join(lines[:max_lines]).rstrip()
 

@@ -133,7 +133,7 @@ class _Paths:
         is_last = len(self._reachable[shared]) == 1
         if result.kind != "refused" and is_last and (result.loss or words.NEGATION.search(result.text)):
             return _Result("unclear", result.text)
-        is_served = not is_last and words.HANDOVER.search(shared.name) and not _is_closing(shared)
+        is_served = words.HANDOVER.search(shared.name) and not _is_closing(shared)
         return result if result.kind == "refused" and not is_served else _Result()
 
     def _finish(self, step: Step, link: Link, result: _Result) -> _Result:

@@ -211,7 +211,7 @@ def build_chain_content(run: Run) -> ChainContent:
     proposals = {each.name for each in ranking.card.proposals}
     return ChainContent(
         title=answer.verdict[0],
-        footer=join_sentences(answer.footer),
+        footer=join_sentences(filter(None, (answer.side_effects, *answer.footer))),
         baseline=answer.baseline,
         option=subject,
         cause=cause,

@@ -12,7 +12,7 @@ from matplotlib.figure import Figure
 
 from journeysim.answer import Run, choose_satisfaction_metric
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
-from journeysim.language import Language, _, gettext_noop, use_language
+from journeysim.language import Language, _, gettext_noop, join_sentences, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.chain import draw_chain
 from journeysim.report.figures.chain_content import build_chain_content, get_drawn_value, has_chain
@@ -81,7 +81,8 @@ def _plot_asked(answer: ShortAnswer, ax: AxesLike | None) -> Figure:
     rows, names = [row for row in answer.rows if row.is_asked], answer.list_columns(answer.shown)
     colours = [BASELINE_COLOUR, *[OPTION_COLOUR] * len(answer.shown)]
     is_one_figure = len({row.key.metric for row in rows}) == 1
-    with open_figure(answer.verdict[0], ceil(len(rows) / 3) * (0.8 + 0.35 * len(names)) + 0.6, ax) as figure:
+    title = join_sentences(filter(None, (answer.verdict[0], answer.side_effects)))
+    with open_figure(title, ceil(len(rows) / 3) * (0.8 + 0.35 * len(names)) + 0.6, ax) as figure:
         for row, axes in zip(rows, create_panels(figure, len(rows), 3, share_x=is_one_figure), strict=True):
             cells = [row.cells[name] for name in names]
             bars = axes.barh(range(len(names)), np.nan_to_num([*map(get_drawn_value, cells)]), color=colours)

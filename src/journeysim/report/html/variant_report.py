@@ -42,7 +42,9 @@ def render_variant_page(comparison: VariantComparison) -> str:
         language=get_language(),
         title=translate_name(comparison.name),
         question=" ".join(translate_name(comparison.description).split()),
-        answer=comparison.write_answer(),
+        answer=join_sentences(
+            filter(None, (comparison.write_answer(), comparison._build_short_answer().side_effects))
+        ),
         table=table,
         notes=comparison.write_notes(),
         variants=variants,

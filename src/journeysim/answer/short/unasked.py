@@ -1,0 +1,44 @@
+"""How the answer admits that an option changes more than its author typed."""
+
+from __future__ import annotations
+
+from journeysim.answer.wording.figures import quote_name
+from journeysim.answer.wording.phrases import join_all
+from journeysim.language import _, join_names, join_sentences, translate_lazy
+from journeysim.scenario import Scenario
+
+_MAX_NAMED = 3
+
+
+def describe_side_effects(scenario: Scenario, option: str | None) -> str:
+    """Return the side effects of an option's own changes as a predicate, or nothing if it has none."""
+    effects = (each.effect for each in scenario.unasked_changes if each.option == option)
+    return translate_lazy(join_names(dict.fromkeys(effects)))
+
+
+def write_side_effect_note(scenario: Scenario, subject: str | None) -> str:
+    """Return one note on all side effects, which spells out the subject's or else the first option's."""
+    affected = {each.option for each in scenario.unasked_changes}
+    names = [each.name for each in scenario.options if each.name in affected]
+    names.sort(key=lambda name: name != subject)
+    sentences = [
+        _("Side effect: {option} also {effect}.").format(
+            option=quote_name(name), effect=describe_side_effects(scenario, name)
+        )
+        for name in names[:1]
+    ]
+    if others := [*map(quote_name, names[1:])]:
+        listed = _("{n} options").format(n=len(others)) if others[_MAX_NAMED:] else join_all(others)
+        sentences.append(_("Side effects also occur in {options}.").format(options=listed))
+    if effect := describe_side_effects(scenario, ""):
+        sentences.append(_("Side effect: a change to the whole run also {effect}.").format(effect=effect))
+    return join_sentences(sentences)
+
+
+def qualify_choice(text: str, scenario: Scenario, chosen: str | None) -> str:
+    """Return a verdict's first sentence with the side effects of the option that it recommends."""
+    effect = describe_side_effects(scenario, chosen)
+    if not (chosen and effect):
+        return text
+    caveat = _("But {option} also {effect}.").format(option=quote_name(chosen), effect=effect)
+    return join_sentences([text, caveat])

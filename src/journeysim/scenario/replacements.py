@@ -1,0 +1,315 @@
+"""What is lost when a change replaces a value whole, and the lines that would change only what was typed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import pairwise
+from statistics import fmean
+from typing import Any, NamedTuple
+
+from pydantic import BaseModel, ValidationError
+
+from journeysim.errors import InputError, preview_value
+from journeysim.journey import Distribution, Document, Journey, Loc, build_journey, get_step_value, join_path
+from journeysim.journey.schema.field_types import find_model
+from journeysim.journey.schema.sketch import DEFAULT_CV
+from journeysim.journey.yaml.keys import get_model_fields
+from journeysim.journey.yaml.reader import get_entries, get_nested
+from journeysim.journey.yaml.scalars import is_time_like
+from journeysim.language import lazy_format
+from journeysim.utils.units import format_end_time
+
+_ROUTE_DETAILS = ("after", "patience", "outcome", "acceptable_wait", "status_enquiries")
+_STATED_WHOLE = ("to", "if_abandoned", "when", "recorded", "network")
+"""The keys whose mappings are one value, such as shares, so that nobody expects the old entries to stay."""
+_SUCCESSORS = {
+    "count": ("shifts",),
+    "served_by": ("queue", "same_server"),
+    "every": ("per_day", "file"),
+    "per_day": ("every", "file"),
+    "per_hour": ("counts", "from_log"),
+    "customers": ("branches",),
+}
+"""Keys that are not missed if another key has taken over their job."""
+_BY_GROUP = ("by_need", "by_segment")
+
+
+class Loss(NamedTuple):
+    """Something that a change drops or alters without naming it."""
+
+    path: Loc  # with routes by name, as in a change
+    old: Any
+    effect: str = ""  # a predicate for `translate_lazy`; empty if the key is simply dropped
+    is_removable: bool = True  # whether naming the key under ``remove`` confirms the loss
+
+
+def format_path(path: Loc) -> str:
+    """Return a location as the path of a change."""
+    return join_path(*map(str, path))
+
+
+def look_up(data: Any, path: Sequence[str | int]) -> Any:
+    """Return the value at a change's path, which finds the items of a list by name, or else None."""
+    for part in path:
+        if isinstance(data, list):
+            data = next((item for item in data if part in _list_names(item)), None)
+        else:
+            data = get_nested(data, (part,))
+    return data
+
+
+def _list_names(item: Any) -> list[Any]:
+    if not isinstance(item, dict):
+        return [item]
+    return [*(item[key] for key in ("name", "outcome") if key in item), *_get_targets(item)]
+
+
+def _get_targets(rule: dict[str, Any]) -> dict[str, float]:
+    return get_entries(rule, "to") or {rule.get("to", "leave"): 1.0}
+
+
+def try_to_build(document: Document) -> Journey | None:
+    """Return the map in a document, or None if only later changes make it valid."""
+    with suppress(InputError):
+        return build_journey(document)
+    return None
+
+
+@dataclass
+class Replacement:
+    """A comparison of a completed document before and after one change."""
+
+    before: Document
+    after: Document
+    model: type[BaseModel] = Journey
+    losses: list[Loss] = field(default_factory=list)
+    lines: dict[Loc, Any] = field(default_factory=dict)  # the changes that would lose nothing, by path
+
+    def __post_init__(self) -> None:
+        self._compare((), self.before.data, self.after.data)
+
+    @cached_property
+    def _journey(self) -> Journey | None:
+        return try_to_build(self.before)
+
+    def _compare(self, loc: Loc, old: Any, new: Any) -> None:
+        if old == new:
+            return
+        key = loc[-1] if loc else ""
+        if new is None or _is_filled_in(self.after, loc, new):
+            self._drop(loc, old)
+        elif old is None or key in _STATED_WHOLE:
+            self._keep(loc, new)
+        elif find_model(self.model, loc) is Distribution:
+            self._compare_durations(loc, old, new)
+        elif key == "next" and isinstance(old, list) and isinstance(new, list):
+            self._compare_routes(loc, old, new)
+        elif key == "waiting_conditions" and new and not any(each in new for each in old):
+            self.losses += [Loss((*loc, each), None) for each in old]
+            self.lines[loc] = [*old, *new]
+        elif isinstance(old, dict) and self.model is Journey and _is_single(new):
+            self._flatten(loc, old, new)
+        elif isinstance(old, dict) and isinstance(new, dict) and not _covers_the_day(old, new):
+            for name in new | old:
+                self._compare((*loc, name), old.get(name), new.get(name))
+        else:
+            self._keep(loc, new)
+
+    def _keep(self, loc: Loc, new: Any) -> None:
+        short = self.after.implied.get(loc)
+        self.lines[loc] = short.written if short and isinstance(short.written, str) else new
+
+    def _drop(self, loc: Loc, old: Any) -> None:
+        key, owner = str(loc[-1]), find_model(self.model, loc[:-1])
+        declared = get_model_fields(owner).get(key) if owner else None
+        if old in (None, {}, [], declared and declared.default):
+            return
+        successors = get_entries(self.after.data, *loc[:-1]).keys() & {*_SUCCESSORS.get(key, ())}
+        if any(not self.after.is_default((*loc[:-1], each)) for each in successors):
+            return
+        if loc[::2] == ("staff", "shifts") and len(loc) == 3:
+            self._drop_shifts(loc, old)
+        elif not _is_filled_in(self.before, loc, old):
+            self.losses.append(Loss(loc, old))
+
+    def _drop_shifts(self, loc: Loc, shifts: dict[str, Any]) -> None:
+        group, at_count = str(loc[1]), (*loc[:2], "count")
+        has_breaks = any("break" in get_entries(each) for each in shifts.values())
+        count = get_nested(self.after.data, at_count)
+        if not has_breaks and at_count in self.lines and len({*self._sample(at_count)}) == 1:
+            return
+        effect = (
+            lazy_format("drops the shifts of {}, with their breaks", group)
+            if has_breaks
+            else lazy_format("drops the shifts of {}", group)
+        )
+        self.losses.append(Loss(loc, shifts, effect))
+        if isinstance(count, int) and self.lines.pop(at_count, None) is not None:
+            (name, shift), *others = shifts.items()
+            if others or not isinstance(get_entries(shift).get("people"), int):
+                self.lines[at_count] = self._express_as_change(at_count, count)
+            else:
+                self.lines[(*loc, name, "people")] = count
+        elif isinstance(count, dict) and self.lines.pop(at_count, None):
+            self.lines |= self._express_as_shifts(at_count, count)
+
+    def _express_as_shifts(self, loc: Loc, count: dict[str, Any]) -> dict[Loc, Any]:
+        """Return the changes and extra shifts that give headcounts by day or time, but keep the breaks."""
+        journey = self._journey
+        if journey is None or not all(isinstance(each, int) for each in count.values()):
+            return {}
+        if not all(map(is_time_like, count)):
+            return {(*loc, day): self._express_as_change(loc, people) for day, people in count.items()}
+        fewest = min(count.values())
+        change = self._express_as_change(loc, fewest)
+        lines: dict[Loc, Any] = {loc: change} if int(change) else {}
+        closing = max(hours.close_min for hours in journey.hours_of(journey.open_dates).values())
+        for start, end in pairwise([*count, format_end_time(closing)]):
+            if extra := count[start] - fewest:
+                shift = {"people": extra, "on": "every day", "hours": f"{start}-{end}"}
+                lines[(*loc[:2], "shifts", f"from_{start.replace(':', '')}")] = shift
+        return lines
+
+    def _sample(self, loc: Loc) -> Iterator[float]:
+        """Yield the old headcount or arrival rate at every tenth minute of the opening hours."""
+        if (journey := self._journey) is None:
+            return
+        for day, hours in journey.hours_of(journey.open_dates).items():
+            steps = journey.roster_on(str(loc[1]), day) if loc[0] == "staff" else journey.per_hour_on(day)
+            scale = 1 if loc[0] == "staff" else journey.arrivals.factor_on(journey.calendar, day) or 1
+            yield from (get_step_value(steps, at) / scale for span in hours.spans for at in range(*span, 10))
+
+    def _express_as_change(self, loc: Loc, new: float) -> str:
+        """Return the relative change that brings the usual headcount or the mean rate to a value."""
+        levels = [*self._sample(loc)] or [new]
+        if loc[0] == "staff":
+            return f"{new - max(sorted({*levels}, reverse=True), key=levels.count):+.0f}"
+        return f"{new / (fmean(levels) or 1) - 1:+.0%}"
+
+    def _flatten(self, loc: Loc, old: dict[str, Any], new: Any) -> None:
+        """Compare values by day, time or group with the single value that replaces them."""
+        is_timetable = loc == ("arrivals", "per_hour") or (loc[0], *loc[2:]) == ("staff", "count")
+        if loc == ("hours",):
+            days = [] if _is_single(old) else [key for key in old if key not in ("every day", "at_close")]
+            self.lines[(*loc, *days[:1])] = new
+            if days and new != "closed":
+                effect = lazy_format(
+                    "opens on all seven days alike, whereas the map has {}", preview_value(old)
+                )
+                self.losses.append(Loss(loc, old, effect, is_removable=False))
+            if "at_close" in old and "at_close" not in get_entries(new):
+                self._drop((*loc, "at_close"), old["at_close"])
+        elif is_timetable and new and isinstance(new, int | float) and len({*self._sample(loc)}) > 1:
+            effect = lazy_format("drops the timetable of {}, with its peaks", format_path(loc))
+            self.losses.append(Loss((*loc, next(iter(old))), old, effect))
+            self.lines[loc] = self._express_as_change(loc, new)
+        else:
+            self._keep(loc, new)
+
+    def _compare_durations(self, loc: Loc, old: Any, new: Any) -> None:
+        if shared := [key for key in _BY_GROUP if key in get_entries(old) and key in get_entries(new)]:
+            self._compare((*loc, shared[0]), old[shared[0]], new[shared[0]])
+        elif loss := self._find_lost_shape(loc, loc, old, new):
+            self.losses.append(loss)
+            self.lines[(*loc, "mean")] = new if isinstance(new, str) else self.after.implied[loc].written
+        else:
+            self._keep(loc, new)
+
+    def _find_lost_shape(self, loc: Loc, path: Loc, old: Any, new: Any) -> Loss | None:
+        """Return the loss of a distribution that a plain duration replaces with one of another shape."""
+        short = self.after.implied.get(loc)
+        is_plain = isinstance(new, str) or (short is not None and short.default in ("spread", "exponential"))
+        if not (is_plain and isinstance(old, dict) and old):
+            return None
+        family, usual = next(iter(old)), "constant" if isinstance(new, str) else next(iter(new))
+        if family in _BY_GROUP:
+            return Loss((*path, family), None)
+        if _name_shape(old) in (usual, "instant"):
+            return None
+        effect = lazy_format(
+            "replaces the spread of {} ({}) with the default ({})",
+            format_path(path),
+            _describe_shape(old),
+            usual if isinstance(new, str) else _describe_shape(new),
+        )
+        return Loss(path, old, effect, is_removable=False)
+
+    def _compare_routes(self, loc: Loc, old: list[Any], new: list[Any]) -> None:
+        """Match each new route with an old one to the same step. Their shares may change freely."""
+        if not all(isinstance(rule, dict) for rule in (*old, *new)):
+            return
+        restored, means = [], {}
+        for number, rule in enumerate(new):
+            for route in _split_shares(rule):
+                alike = [each for each in old if route["to"] in _get_targets(each)]
+                earlier = max(alike, key=lambda each: _rate_likeness(each, route), default={})
+                path = (*loc, earlier.get("name") or earlier.get("outcome") or route["to"])
+                lost = {key: earlier[key] for key in _ROUTE_DETAILS if key in earlier and key not in route}
+                self.losses += [Loss((*path, key), value) for key, value in lost.items()]
+                for key in (key for key in ("after", "patience", "acceptable_wait") if key in route):
+                    at = (*loc, number, key)
+                    if loss := self._find_lost_shape(at, (*path, key), earlier.get(key), route[key]):
+                        self.losses.append(loss)
+                        short = self.after.implied.get(at)
+                        means[(*path, key, "mean")] = short.written if short else route[key]
+                        lost[key] = earlier[key]
+                restored.append(route | lost)
+        if restored != [route for rule in old for route in _split_shares(rule)]:
+            self.lines[loc] = restored
+        self.lines |= means
+
+
+def _is_filled_in(document: Document, loc: Loc, value: Any) -> bool:
+    """Return whether a value consists wholly of what the completion of a short map has assumed."""
+    if not document.is_default(loc):
+        return False
+    if isinstance(value, dict) and not document.implied[loc].value:
+        return all(_is_filled_in(document, (*loc, key), each) for key, each in value.items())
+    return not isinstance(value, dict) or bool(value == document.implied[loc].value)
+
+
+def _is_single(value: Any) -> bool:
+    return not isinstance(value, dict) or "open" in value
+
+
+def _covers_the_day(old: dict[str, Any], new: dict[str, Any]) -> bool:
+    """Return whether a new timetable starts no later than the old one, and so says all that it did."""
+    if not (old and new and all(map(is_time_like, [*old, *new]))):
+        return False
+    return min(time.zfill(5) for time in new) <= min(time.zfill(5) for time in old)
+
+
+def _name_shape(data: dict[str, Any]) -> str:
+    """Return the family of the plain duration that has a distribution's shape, if there is one."""
+    with suppress(ValidationError):
+        distribution = Distribution.model_validate(data)
+        if distribution.constant == 0:
+            return "instant"
+        if gamma := distribution.gamma or distribution.erlang:
+            return {1: "exponential", DEFAULT_CV**-2: "gamma"}.get(round(gamma.shape_value, 6), "")
+    return next(iter(data))
+
+
+def _describe_shape(data: dict[str, Any]) -> str:
+    family = next(iter(data))
+    cv = get_nested(data, (family, "cv"))
+    return f"{family}, cv {cv:.2g}" if isinstance(cv, int | float) else family
+
+
+def _split_shares(rule: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """Yield a rule's routes as rules of their own, each of which applies to those who remain."""
+    remaining = 1.0
+    for target, part in _get_targets(rule).items():
+        share = part * rule.get("probability", 1)
+        probability = round(share / remaining, 4) if remaining > share else 1
+        remaining -= share
+        route = {key: value for key, value in rule.items() if key != "probability"} | {"to": target}
+        yield route | ({"probability": probability} if probability < 1 else {})
+
+
+def _rate_likeness(old: dict[str, Any], new: dict[str, Any]) -> list[bool]:
+    same = [old.get(key) == new.get(key) for key in ("name", "outcome", "when")]
+    return [*same, *((key in old) == (key in new) for key in (*_ROUTE_DETAILS, "probability"))]

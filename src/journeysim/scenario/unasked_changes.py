@@ -1,0 +1,249 @@
+"""The side effects of changes: whatever they drop or alter without naming it.
+
+A new value replaces the old one whole, and released files rely on that. So the loader keeps the meaning, and
+reports what else has changed together with the lines that would leave it alone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from itertools import groupby
+from statistics import fmean
+from typing import Any, NamedTuple
+
+from journeysim.errors import Problem, format_inline_value
+from journeysim.journey import REMOVE, Document, Journey, Loc, Patch
+from journeysim.journey.schema.other_forms import translate_path
+from journeysim.journey.yaml.reader import get_entries, get_nested, overlaps_any, with_nested
+from journeysim.journey.yaml.scalars import is_duration
+from journeysim.language import join_messages, join_names, lazy_format, translate_lazy
+from journeysim.market.settings import MarketFile
+from journeysim.scenario.replacements import Loss, Replacement, format_path, look_up, try_to_build
+
+_MAX_LISTED = 4
+
+
+@dataclass(frozen=True)
+class UnaskedChange:
+    """The side effects of one line of an option."""
+
+    option: str  # empty if the line applies to all options
+    path: str  # as the user wrote it
+    effect: str  # a predicate for `translate_lazy`, such as "drops staff.tellers.cost_per_hour (25)"
+    hint: str
+    changes: Mapping[str, Any]  # the lines that do only what was meant
+    removals: tuple[str, ...]  # the paths that confirm the losses if they are listed under ``remove``
+    warning: Problem
+
+    def to_document(self) -> dict[str, Any]:
+        """Return the side effects as JSON-compatible data."""
+        texts = {"effect": translate_lazy(self.effect), "hint": translate_lazy(self.hint)}
+        return {"option": self.option or None, "path": self.path, **texts, "instead": dict(self.changes)}
+
+
+class Edit(NamedTuple):
+    """A change, with the completed document before and after it."""
+
+    patch: Patch
+    before: Document
+    after: Document
+
+
+class Overreach(NamedTuple):
+    """What a change loses, whether or not that had any effect."""
+
+    patch: Patch
+    losses: Sequence[Loss]
+    lines: Mapping[Loc, Any]  # to write in its place
+    hint: str = ""  # the remedy, if other lines in its place will not do
+
+
+def inspect_map_edits(
+    edits: Sequence[Edit], patches: Sequence[Patch], journey: Journey
+) -> Iterator[Overreach]:
+    """Yield the side effects of the edits that led to a map. ``patches`` includes the needless removals."""
+    for patch, before, after in edits:
+        others = (each for each in patches if each is not patch)
+        # An earlier change cannot confirm the loss of what it has set itself.
+        later = [each for each in others if _is_own(each) >= _is_own(patch)]
+        named = [tuple(path) for each in later for path in _list_spellings(each, before)]
+        is_converted = (
+            patch.parts[:3:2] == ["staff", "count"] and patch.parts[3:]
+        )  # the shifts, to headcounts
+        if patch.value is REMOVE or is_converted:
+            continue
+        replacement = Replacement(before, after)
+        if losses := [each for each in replacement.losses if not _is_named(each, named)]:
+            yield Overreach(patch, losses, replacement.lines)
+        yield from _find_added_staff(Edit(patch, before, after), journey, named)
+        yield from _find_overridden_patience(Edit(patch, before, after))
+    for is_own, layer in groupby(edits, lambda each: _is_own(each.patch)):
+        yield from _find_changed_bookings([*layer], journey, keeps_demand=is_own)
+
+
+def inspect_market_changes(market: Any, patches: Sequence[Patch]) -> Iterator[Overreach]:
+    """Yield the side effects of the changes to a scenario's ``market``, whose paths begin with that word."""
+    for patch in patches:
+        loc = tuple(patch.parts[1:])
+        if isinstance(patch.value, dict) and isinstance(look_up(market, loc), dict):
+            changed = with_nested(market, loc, patch.value)
+            replacement = Replacement(Document(market, ""), Document(changed, ""), MarketFile)
+            later = [each for each in patches if each is not patch and _is_own(each) >= _is_own(patch)]
+            named = [tuple(each.parts[1:]) for each in later]
+            losses = [each for each in replacement.losses if not _is_named(each, named)]
+            yield Overreach(replace(patch, path=format_path(loc)), losses, replacement.lines)
+        if patch.value is not REMOVE:
+            market = with_nested(market, loc, patch.value)
+
+
+def was_replaced(patch: Patch, edits: Sequence[Edit]) -> bool:
+    """Return whether a change removes what another has already dropped, as ``count`` drops ``shifts``."""
+    if patch.value is not REMOVE or not edits:
+        return False
+
+    def has_key(document: Document) -> bool:
+        return any(look_up(document.data, path) is not None for path in _list_spellings(patch, document))
+
+    # An option that confirms the loss of shifts also suits a map that never had any.
+    count = [*patch.parts[:2], "count"] if patch.parts[2:] == ["shifts"] else None
+    was_there = any(has_key(each.before) or each.patch.parts == count for each in edits)
+    return was_there and not has_key(edits[-1].after)
+
+
+def _is_own(patch: Patch) -> bool:
+    return patch.loc[:1] in (("options",), ("grid",))
+
+
+def _list_spellings(patch: Patch, document: Document) -> list[list[str]]:
+    return [patch.parts, translate_path(document.data, patch.parts, patch.value)]
+
+
+def _is_named(loss: Loss, paths: Iterable[Loc]) -> bool:
+    return overlaps_any(loss.path, [path for path in paths if path])
+
+
+def _find_added_staff(edit: Edit, journey: Journey, named: Sequence[Loc]) -> Iterator[Overreach]:
+    """Yield the groups that a new name in ``served_by`` creates, and a count that remains beside shifts."""
+    patch, before, after = edit
+    staff = get_entries(before.data, "staff")
+    for name in get_entries(after.data, "staff"):
+        loc = ("staff", name)
+        if name not in staff and journey.document.is_default(loc) and not overlaps_any(loc, named):
+            effect = lazy_format("adds one unpaid employee as the new group {}", name)
+            hint = lazy_format(
+                "name an existing group, or add {}", f"{format_path(loc)}: {{count: 1, cost_per_hour: 25}}"
+            )
+            yield Overreach(patch, [Loss(loc, None, effect, is_removable=False)], {}, hint)
+        count = (*loc, "count")
+        is_first_roster = patch.parts == [*loc, "shifts"] and "shifts" not in get_entries(staff, name)
+        if is_first_roster and get_nested(journey.document.data, count) and not overlaps_any(count, named):
+            effect = lazy_format("keeps {}, so that the staff add up", format_path(count))
+            hint = lazy_format(
+                "to replace these staff, add {}; to add a shift, set {}",
+                f"remove: [{format_path(count)}]",
+                format_path((*loc, "shifts", next(iter(patch.value)))),
+            )
+            yield Overreach(patch, [Loss(count, None, effect)], {}, hint)
+
+
+def _find_overridden_patience(edit: Edit) -> Iterator[Overreach]:
+    """Yield a plain patience at a step or queue that overrides the different ones of the segments."""
+    patch, before, _after = edit
+    if patch.parts[0] not in ("touchpoints", "queues") or patch.parts[2:] not in (
+        ["patience"],
+        ["queue", "patience"],
+    ):
+        return
+    queue = get_nested(before.data, (*patch.parts[:2], "queue")) or patch.parts[1]
+    own = {name: get_entries(each, "patience") for name, each in get_entries(before.data, "segments").items()}
+    is_new = get_nested(before.data, ("queues", queue, "patience")) is None
+    if is_new and is_duration(patch.value) and len({*map(str, own.values())}) > 1:
+        effect = lazy_format("overrides the patience of each segment")
+        example = format_path(("segments", next(filter(own.get, own)), "patience", "mean"))
+        hint = lazy_format(
+            "change each segment's instead, as in {}, or state a distribution for all",
+            f"{example}: {patch.value}",
+        )
+        yield Overreach(patch, [Loss(("segments",), None, effect, is_removable=False)], {}, hint)
+
+
+def _find_changed_bookings(
+    edits: Sequence[Edit], final: Journey, *, keeps_demand: bool
+) -> Iterator[Overreach]:
+    """Yield a change of staff or steps that changes the bookings, because slots are counted by employee."""
+    rule = final.arrivals.appointments
+    causes = [each.patch for each in edits if each.patch.parts[0] in ("staff", "touchpoints", "needs")]
+    is_named = overlaps_any(
+        ("arrivals", "appointments", "every"), [tuple(each.patch.parts) for each in edits]
+    )
+    if rule is None or rule.every_min is None or is_named or not causes:
+        return
+    before, after = try_to_build(edits[0].before), final if keeps_demand else try_to_build(edits[-1].after)
+    if before is None or after is None:
+        return
+    days = [day for day in before.open_dates if before.hours_on(day) == after.hours_on(day)]
+    slots, offered = (_count_daily_slots(journey, days) for journey in (before, after))
+    booked = rule.taken * slots
+    now = min(booked, offered) if keeps_demand and rule.taken < 1 else rule.taken * offered
+    if slots and round(now) != round(booked):
+        groups = {*before.groups_with_slots(), *after.groups_with_slots()}
+        patch = next((each for each in causes if groups.intersection(each.parts[1:2])), causes[0])
+        effect = lazy_format("changes the bookings from {:.0f} to {:.0f} a day", booked, now)
+        hint = lazy_format(
+            "slots are counted per employee; for a fixed number, write {} instead of every in the map; if "
+            "the change is intended, add {}",
+            f"per_day: {slots:.0f}",
+            f"arrivals.appointments.every: {rule.every_min:g} min",
+        )
+        lines = {tuple(patch.parts): patch.value, ("arrivals", "appointments", "per_day"): round(slots)}
+        loss = Loss(("arrivals", "appointments"), None, effect, is_removable=False)
+        yield Overreach(patch, [loss], {} if patch.value is REMOVE else lines, hint)
+
+
+def _count_daily_slots(journey: Journey, days: Sequence[date]) -> float:
+    return fmean([len(booked.minute) for day in days if (booked := journey.booked_on(day))] or [0])
+
+
+def describe_overreach(option: str, written: Patch, found: Overreach) -> UnaskedChange:
+    """Word a side effect. ``written`` is its change with the whole path, which can begin with a branch."""
+    prefix = tuple(written.parts[: len(written.parts) - len(found.patch.parts)])
+    dropped = [*dict.fromkeys(_name_dropped(prefix, each) for each in found.losses if not each.effect)]
+    if len(dropped) > _MAX_LISTED:
+        dropped[_MAX_LISTED - 1 :] = [lazy_format("{} other keys", len(dropped) - _MAX_LISTED + 1)]
+    effects = [*dict.fromkeys(each.effect for each in found.losses if each.effect)]
+    effect = join_names([*effects, *[lazy_format("drops {}", join_names(dropped))] * bool(dropped)])
+    changes = {format_path((*prefix, *loc)): value for loc, value in found.lines.items()}
+    removals = {format_path((*prefix, *each.path)): None for each in found.losses if each.is_removable}
+    hint = found.hint or _write_hint(written, changes, [*removals])
+    place, problem = written.path_place, lazy_format("this change also {}", effect)
+    if written.loc[:1] == ("options",):
+        problem = lazy_format("option {} also {}", option, effect)
+    warning = Problem(place.file, place.line, place.column, written.spell(), problem, hint=hint)
+    return UnaskedChange(option, written.spell(), effect, hint, changes, (*removals,), warning)
+
+
+def _name_dropped(prefix: Loc, loss: Loss) -> str:
+    path = format_path((*prefix, *loss.path))
+    return f"{path} ({format_inline_value(loss.old)})" if isinstance(loss.old, str | int | float) else path
+
+
+def _write_hint(patch: Patch, changes: Mapping[str, Any], removals: Sequence[str]) -> str:
+    """Return the lines to write instead, in the syntax in which the change was given."""
+    texts = {
+        path: each if isinstance(each, str) else format_inline_value(each) for path, each in changes.items()
+    }
+    is_argument, is_flag = patch.path == "market", patch.path_place.file.startswith("--set")
+    if is_argument:
+        lines = f"set={dict(changes)!r}"
+    elif is_flag:
+        lines = " ".join(f'--set "{path}={text}"' for path, text in texts.items())
+    else:
+        lines = ", ".join(f"{path}: {text}" for path, text in texts.items())
+    hint = lazy_format("write {} instead", lines) if changes else lazy_format("leave this change out")
+    if is_argument or is_flag or not removals or patch.loc[:1] == ("grid",):
+        return hint
+    return join_messages(
+        [hint, lazy_format("if that is intended, add {}", f"remove: [{', '.join(removals)}]")]
+    )
