@@ -76,7 +76,8 @@ def compare_slots(
 def _compare_slots(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> tuple[AppointmentSlots, AppointmentSlots] | None:
-    if any(_get_slot_interval_min(journey) is None for journey in (baseline, option)):
+    rules = baseline.arrivals.appointments, option.arrivals.appointments
+    if not all(rule is not None and rule.has_slots for rule in rules):
         return None
     first, counted = min(days), set(days)
     weeks = -(-((max(days) - first).days + 1) // 7)
@@ -87,7 +88,6 @@ def _compare_slots(
     )
     if not any(baseline_slots) or not any(option_slots):
         return None
-    rules = baseline.arrivals.appointments, option.arrivals.appointments
     baseline_share, option_share = (rule.taken for rule in rules if rule is not None)
     demand = min(baseline_share, option_share) * sum(baseline_slots)
     if option_share != baseline_share or option_share == 1:
@@ -98,12 +98,6 @@ def _compare_slots(
             tuple(demand / sum(baseline_slots) * slots for slots in baseline_slots), option_slots
         ),
     )
-
-
-def _get_slot_interval_min(journey: Journey) -> float | None:
-    """Return the minutes between appointment slots, or None if the branch offers no slots."""
-    rule = journey.arrivals.appointments
-    return None if rule is None else rule.every_min
 
 
 def _count_slots(journey: Journey, day: date) -> int:
@@ -171,7 +165,8 @@ def compare_bookings(
     if rule.file is not None:
         return BookingComparison(in_baseline, in_option, zeros, fewer)
     slots = compare_slots(baseline, option, days)
-    unmet = fewer if slots is None else slots[1].shortfall * (1 - rule.no_show) * get_segment_shares(option)
+    shares = _get_booking_shares(rule, option)
+    unmet = fewer if slots is None else slots[1].shortfall * (1 - rule.no_show) * shares
     return BookingComparison(in_baseline, in_option, unmet, zeros)
 
 
@@ -202,10 +197,17 @@ def _count_attended_bookings(
             counted = {day for day in days if plan_day(journey, day) is not None}
             times = np.array([float(day in counted) for day in booked.dates])[booked.day]
         if booked.segment is None or segment_map is not journey:
-            attended += times.sum() * get_segment_shares(segment_map)
+            attended += times.sum() * _get_booking_shares(rule, segment_map)
         else:
             attended += np.bincount(booked.segment, times, len(attended))
     return (1 - rule.missing) * attended
+
+
+def _get_booking_shares(rule: Appointments, journey: Journey) -> FloatArray:
+    """Return each segment's share of the bookings whose segment no file gives, shape (segments,)."""
+    if rule.has_slots and rule.segment in journey.segments:
+        return np.array([float(name == rule.segment) for name in journey.segments])
+    return get_segment_shares(journey)
 
 
 def get_segment_shares(journey: Journey) -> FloatArray:

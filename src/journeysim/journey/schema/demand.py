@@ -187,6 +187,10 @@ class ArrivalLogFile(StrictModel):
     )
 
 
+IGNORED_SEGMENT = " (ignored)"
+"""The suffix that marks the slots' segment in a run whose version did not use it."""
+
+
 class Appointments(StrictModel):
     """Customers with appointments, in addition to walk-ins, from a file or from regular time slots."""
 
@@ -207,7 +211,8 @@ class Appointments(StrictModel):
     )
     segment: Text | None = Field(
         None,
-        description="Column with the segment. Default: drawn from the map's shares.",
+        description="Column with the segment or, without a file, the segment itself. Default: drawn from "
+        "the map's shares.",
         examples=["segment"],
     )
     need: Text | None = Field(
@@ -223,6 +228,12 @@ class Appointments(StrictModel):
         "the visit's first queue (other than a greeter's) offers one booking per slot.",
         examples=["1 h"],
     )
+    per_day: Annotated[PositiveCount, Field(le=10_000)] | None = Field(
+        None,
+        description="Fixed number of slots on each open day, instead of a file or `every`. They are spread "
+        "evenly and end by closing time, whoever is on duty.",
+        examples=[24],
+    )
     taken: Share = Field(1.0, description="Share of slots booked.", examples=[0.85])
     lateness: LatenessDistribution | None = Field(
         None,
@@ -235,8 +246,8 @@ class Appointments(StrictModel):
         has_file = self.file is not None
         return (
             FieldConstraint(
-                has_file != (self.every_min is None),
-                "exactly one of the keys file and every is required",
+                sum(key is not None for key in (self.file, self.every_min, self.per_day)) != 1,
+                "exactly one of the keys file, every and per_day is required",
                 "for example every: 1 h",
             ),
             FieldConstraint(
@@ -245,6 +256,24 @@ class Appointments(StrictModel):
                 "set time to the name of the column with the appointment times",
             ),
         )
+
+    @property
+    def has_slots(self) -> bool:
+        """Whether the appointments are regular slots, and not the rows of a file."""
+        return self.file is None
+
+    def list_slot_times(self, hours: OpeningHours) -> FloatArray:
+        """Return the minutes at which slots begin. All end by closing time, including a midday closure."""
+        if (every := self.every_min) is not None:
+            times = [np.arange(opens, closes - every + 1, every) for opens, closes in hours.spans]
+        else:
+            open_min = np.cumsum([0, *(closes - opens for opens, closes in hours.spans)])
+            counts = np.diff(np.floor((self.per_day or 0) * open_min / open_min[-1] + 0.5))
+            times = [
+                np.linspace(opens, closes, int(count), endpoint=False)
+                for (opens, closes), count in zip(hours.spans, counts, strict=True)
+            ]
+        return np.concatenate(times).astype(np.float64)
 
     @property
     def missing(self) -> float:

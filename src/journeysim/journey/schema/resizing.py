@@ -110,7 +110,7 @@ def _weigh_customers(journey: Journey, loc: Loc) -> dict[tuple[str, str], float]
     from journeysim.journey.checks.routes import compute_case_steps
     from journeysim.journey.checks.workload import compute_arrival_mix
 
-    weights = compute_arrival_mix(journey)
+    weights = compute_arrival_mix(journey).ravel()
     is_here = [
         loc[:2] in (("touchpoints", name), *(("queues", line) for line in journey.lines_of(step)))
         for name, step in journey.touchpoints.items()

@@ -46,7 +46,7 @@ class BranchDemand:
         """
         baseline, option = self.baseline.journey, self.branch.journey
         appointments = option.arrivals.appointments
-        if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
+        if self.baseline.period or self.branch.period or (appointments and appointments.has_slots):
             return False
         ignored = dict.fromkeys(("staff", *baseline.list_keys("description", "display")))
         if baseline.document.data | ignored != option.document.data | ignored:

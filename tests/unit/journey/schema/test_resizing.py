@@ -8,6 +8,7 @@ MAP = """
 journey: Quay
 arrivals: {per_hour: 4, appointments: {every: 1 h, lateness: {mean: -2 min, sd: 4 min}}}
 needs: {cash: {share: 0.6}, loan: {share: 0.2}, post: {share: 0.2, start: box}}
+segments: {customers: {share: 0.5}, guests: {share: 0.5}}
 patience: 10-20 min
 staff: {clerks: {count: 2, cost_per_hour: 30}}
 touchpoints:
@@ -30,7 +31,7 @@ FIVE_MINUTES = [
     "{empirical: {file: times.csv, column: secs, unit: s}}",
     "{mixture: [{share: 0.5, of: 2 min}, {share: 0.5, of: 6-10 min}]}",
     "{by_need: {cash: 3 min, other: 10-12 min}}",
-    "{by_segment: {other: 5 min}}",
+    "{by_segment: {guests: 3 min, other: 7 min}}",
 ]
 
 
