@@ -210,6 +210,8 @@ Examples:
         "Check maps, scenarios, behaviour files and lessons for errors.",
         """Report all errors in maps, scenarios, behaviour files and lessons.
 
+A single map or scenario is also read back, so that you can see how it was understood.
+
 Nothing is simulated, except that a lesson's answer is tested on 20 days.
 
 \b

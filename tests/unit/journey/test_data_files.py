@@ -16,7 +16,7 @@ import pytest
 from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey, compute_arrival_mix, load_journey, parse_journey
+from journeysim.journey import Journey, compute_arrival_mix, find_overloads, load_journey, parse_journey
 
 LOG: Data = {"file": "log.csv", "time": "at", "segment": "who", "need": "why"}
 
@@ -456,9 +456,9 @@ def test_load_of_recorded_arrivals_is_mean_over_days(tmp_path: Path) -> None:
         f"2027-01-0{4 + day} 11:{minute:02d},regular,cash\n" for day in range(2) for minute in range(60)
     )
     (tmp_path / "log.csv").write_text(f"at,who,why\n{rows}", encoding="utf-8")
-    (warning,) = load(tmp_path, recorded_map()).warnings
+    (overload,) = find_overloads(load(tmp_path, recorded_map()))
     # There are 60 arrivals an hour at 5 min each, and two tellers.
-    assert "found 2.50 times capacity from 11:00 to 12:00" in str(warning)
+    assert overload.description == "2.50 times capacity from 11:00 to 12:00"
 
 
 @pytest.mark.slow

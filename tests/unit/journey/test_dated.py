@@ -14,6 +14,7 @@ from tests.support.strategies import Data, to_text
 from journeysim.errors import InputError, Problem
 from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, compute_arrival_mix, load_journey
 from journeysim.journey.checks.day_texts import format_calendar
+from journeysim.journey.checks.workload import find_overloads
 
 MONDAY = date(2027, 1, 4)
 BOOKED: Data = {"file": "booked.csv", "time": "slot"}
@@ -252,21 +253,21 @@ def test_touchpoint_is_reachable_through_appointments(folder: Folder) -> None:
 
 
 def test_appointments_count_in_load(folder: Folder) -> None:
-    folder.write("booked.csv", "slot", *(f"10:{minute:02d}" for minute in range(0, 60, 5)))
+    folder.write("booked.csv", "slot", *(f"16:{minute:02d}" for minute in range(0, 60, 5)))
     data = branch(arrivals__appointments=BOOKED)
     # One adviser has 12 appointments of 10 min in an hour.
     assert folder.warnings(data) == [
-        "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 2.00 times capacity from 16:00 to 17:00"
     ]
     data["arrivals"]["appointments"] = {**BOOKED, "no_show": 0.25}
     assert folder.warnings(data) == [
-        "the workload exceeds staff capacity at desk, 1.50 times capacity from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 1.50 times capacity from 16:00 to 17:00"
     ]
     data["arrivals"]["per_hour"] = 3
     assert folder.warnings(data) == [
-        "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 2.00 times capacity from 16:00 to 17:00"
     ]
-    folder.write("booked.csv", "slot", *(f"2027-01-{day:02d} 10:{2 * day}" for day in range(11, 17)))
+    folder.write("booked.csv", "slot", *(f"2027-01-{day:02d} 16:{2 * day}" for day in range(11, 17)))
     data["arrivals"]["appointments"] = BOOKED
     # Dated appointments are averaged over their dates, which gives one a day.
     data["arrivals"]["per_hour"] = 6
@@ -279,10 +280,10 @@ def test_appointments_count_in_load(folder: Folder) -> None:
 
 def test_dated_appointments_add_load_only_on_their_dates(folder: Folder) -> None:
     days = ("2027-01-12", "2027-02-12")
-    folder.write("booked.csv", "slot", *(f"{day} 10:{minute}" for day in days for minute in range(10, 60, 5)))
+    folder.write("booked.csv", "slot", *(f"{day} 16:{minute}" for day in days for minute in range(10, 60, 5)))
     data = branch(arrivals={"per_hour": 2, "appointments": BOOKED}, hours={"mon-fri": "09:00-17:00"})
     # One hour has 10 appointments and 2 walk-in customers, at 10 min each.
-    overload = "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
+    overload = "the workload exceeds staff capacity at desk, 2.00 times capacity from 16:00 to 17:00"
     assert folder.warnings(data) == [f"{overload} on days with appointments"]
     data["days"], data["staff"]["advisers"]["absent"] = {"busy day": "12th"}, {"busy day": 0}
     assert folder.warnings(data) == [f"{overload} on busy day"]
@@ -489,7 +490,8 @@ def test_load_uses_mean_roster(folder: Folder) -> None:
     folder.write("log.csv", "at", *at)
     data["arrivals"] = {"from_log": LOG}
     alone = "this queue is unstaffed on 2027-01-04 from 09:00 to 12:00, "
-    assert folder.warnings(data) == [alone, overload + "3.33 times capacity from 10:00 to 11:00"]
+    assert folder.warnings(data) == [alone]
+    assert find_overloads(folder.read(data))[0].description == "3.33 times capacity from 10:00 to 11:00"
 
 
 def test_invalid_file_causes_no_follow_on_errors(folder: Folder) -> None:

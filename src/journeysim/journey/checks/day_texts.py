@@ -26,7 +26,7 @@ from journeysim.journey.calendar.public_holidays import (
 )
 from journeysim.journey.checks.channel_hours import count_out_of_hours_arrivals
 from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
-from journeysim.journey.checks.workload import list_arrival_sources
+from journeysim.journey.checks.workload import Overload, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     _,
@@ -182,6 +182,12 @@ def describe_dates(journey: Journey, days: Collection[date]) -> str:
     return join_with_commas(
         dict.fromkeys([describe_weekdays(ordinary_weekdays), *special] if ordinary_weekdays else special)
     )
+
+
+def describe_overload(journey: Journey, overload: Overload) -> str:
+    """Say by how much, at what times and on which days the workload exceeds staff capacity."""
+    load, days = overload.description, describe_dates(journey, overload.days)
+    return lazy_format("{load} on {days}", load=load, days=days) if days else load
 
 
 CALENDAR_DAYS = 28

@@ -352,8 +352,8 @@ def test_unstaffed_queue_warns_except_during_sole_server_break() -> None:
 @pytest.mark.parametrize("pension_day", ["10th", "10th or before"])
 def test_overload_warning_names_affected_days(pension_day: str) -> None:
     # 10 January 2027 is a Sunday, and on the Friday before it the branch is closed for the noon peak.
-    usual = {"09:00": 10, "12:00": 36, "13:00": 10}
-    hours = {"mon-thu": "09:00-17:00", "fri": "09:00-12:00, 13:00-17:00"}
+    usual = {"09:00": 10, "16:00": 36}
+    hours = {"mon-thu": "09:00-17:00", "fri": "09:00-12:00, 13:00-16:00"}
     arrivals = {"per_hour": usual, "day_factor": {"pension day": 1.5}}
     overload = "touchpoints.counter: the workload exceeds staff capacity at counter, found"
     queue_up = "hint: queues will build up"
@@ -362,9 +362,9 @@ def test_overload_warning_names_affected_days(pension_day: str) -> None:
         days = {"pension day": pension_day}
         return warnings(days=days, hours=hours, arrivals={**arrivals, **change})
 
-    assert found() == [f"{overload} 1.35 times capacity from 12:00 to 13:00 on pension day, {queue_up}"]
+    assert found() == [f"{overload} 1.35 times capacity from 16:00 to 17:00 on pension day, {queue_up}"]
     assert found(scale=1.2) == [
-        f"{overload} up to 1.62 times capacity from 12:00 to 13:00 on mon-thu, {queue_up}"
+        f"{overload} up to 1.62 times capacity from 16:00 to 17:00 on mon-thu, {queue_up}"
     ]
 
 

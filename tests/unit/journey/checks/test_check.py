@@ -294,7 +294,7 @@ def test_invalid_value_causes_no_follow_on_errors() -> None:
 
 WARNED = {
     "load over the day": ("tellers:\n    count: {09:00: 3, 11:30: 4, 14:00: 3}", "tellers:\n    count: 1", "the workload exceeds staff capacity at counter, found ", "times capacity over the whole day"),
-    "load at noon": ("advisers: {count: 2,", "advisers: {count: {09:00: 3, 12:00: 2, 14:00: 3},", "the workload exceeds staff capacity at adviser, found up to 1.49 times capacity", "from 12:00 to 14:00 on mon-fri,"),
+    "load until closing": ("advisers: {count: 2,", "advisers: {count: {09:00: 6, 16:00: 1},", "the workload exceeds staff capacity at adviser, found up to ", "from 16:00 to 17:00 on mon-fri,"),
     "unstaffed at opening": ("count: 1, serves: [door]", "count: {10:00: 1}, serves: [door]", "this queue is unstaffed on mon-sat from 09:00 to 10:00", ""),
     "unstaffed all day": ("count: 1, serves: [door]", "count: 0, serves: [door]", "this queue is unstaffed on mon-sat from 09:00 to 17:00", ("hint: customers cannot join it during that time; use if_rejected at its touchpoints to send them "
         "elsewhere")),

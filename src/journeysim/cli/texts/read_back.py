@@ -1,0 +1,150 @@
+"""The read-back of ``check``: how a map or scenario was understood, in sections that fit on a screen."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date
+
+from journeysim.cli.texts import map_lines
+from journeysim.cli.texts.map_lines import Line, describe_rushes, join_clauses, list_briefly
+from journeysim.errors import Problem
+from journeysim.journey import Journey
+from journeysim.journey.checks.unnamed_exits import format_flow_yaml
+from journeysim.language import _, gettext_noop, lazy_format, translate_lazy
+from journeysim.market import Market
+from journeysim.scenario import Option, Scenario
+from journeysim.utils.text_tables import measure_display_width, pad, wrap_text
+
+_HEADINGS = {
+    "market": gettext_noop("Market"),
+    "hours": gettext_noop("Open"),
+    "arrivals": gettext_noop("Arrivals"),
+    "staff": gettext_noop("Staff"),
+    "steps": gettext_noop("Steps"),
+    "patience": gettext_noop("Patience"),
+    "rushes": gettext_noop("Rush"),
+    "cases": gettext_noop("Cases"),
+    "unused": gettext_noop("Not used"),
+    "options": gettext_noop("Option"),
+    "variants": gettext_noop("Variants"),
+}
+_MAX_VALUE_LENGTH = 60
+_MAX_LINES = 10
+"""The length from which a section's ordinary lines are folded into one."""
+
+
+def read_back(
+    journey: Journey, scenario: Scenario | None, unused: Sequence[Problem]
+) -> dict[str, list[Line]]:
+    """Return the lines of each section that has any, in the current language."""
+    market = scenario.baseline_option.market if scenario else None
+    sections: dict[str, Iterable[Line]] = {
+        "market": _describe_market(market) if market else (),
+        "hours": map_lines.describe_hours(journey),
+        "arrivals": map_lines.describe_arrivals(journey),
+        "staff": map_lines.describe_staff(journey),
+        "steps": map_lines.describe_steps(journey),
+        "patience": map_lines.describe_patience(journey),
+        "rushes": map(Line, describe_rushes(journey)),
+        "cases": map_lines.describe_cases(journey),
+        "unused": _describe_unused(unused),
+        "options": _describe_options(scenario) if scenario else (),
+    }
+    if scenario and scenario.variants:
+        sections["variants"] = [Line(list_briefly(each.name for each in scenario.variants))]
+    return {key: listed for key, lines in sections.items() if (listed := [*lines])}
+
+
+def format_read_back(sections: Mapping[str, Sequence[Line]]) -> str:
+    """Format the result of `read_back`, with each heading to the left of its section."""
+    margin = max(measure_display_width(_(_HEADINGS[key])) for key in sections) + 2
+    return "\n".join(
+        row
+        for key, lines in sections.items()
+        for number, text in enumerate(_fold(lines))
+        for row in wrap_text(pad("" if number else _(_HEADINGS[key]), margin) + text, " " * (margin + 2))
+    )
+
+
+def _fold(lines: Sequence[Line]) -> list[str]:
+    """Return the texts of a section, with only the names of its last ordinary lines if it is long."""
+    folded = [line for line in reversed(lines) if line.folded][: max(len(lines) - _MAX_LINES, 0)]
+    if len(folded) < 3:
+        return [line.text for line in lines]
+    names = list_briefly(line.folded for line in reversed(folded))
+    return [
+        *(line.text for line in lines if line not in folded),
+        _("see --json for {names}").format(names=names),
+    ]
+
+
+def _describe_market(market: Market) -> Iterator[Line]:
+    ours, *rivals = market.banks
+    customers = sum(branch.customers for branch in ours.branches)
+    visits = sum(branch.count_annual_visits(market.start_date) for branch in ours.branches)
+    text = _("{n:,} customers, {visits:.1f} visits each a year; months: {months}; rivals: {rivals}")
+    opened = sum(rival.opens is not None for rival in rivals)
+    yield Line(
+        text.format(n=customers, visits=visits / max(customers, 1), months=market.months, rivals=opened)
+    )
+    if len(ours.branches) > 1:
+        for journey in {id(branch.journey): branch.journey for branch in ours.branches}.values():
+            names = list_briefly(branch.name for branch in ours.branches if branch.journey is journey)
+            yield Line(join_clauses(names, [map_lines.describe_volume(journey)]), names)
+        yield Line(_("the lines below describe {name}").format(name=list_briefly([ours.branches[0].name])))
+
+
+def _describe_unused(unused: Sequence[Problem]) -> Iterator[Line]:
+    paths = defaultdict[str, list[str]](list)
+    for each in unused:
+        paths[translate_lazy(lazy_format(each.problem))].append(each.path)
+    return (Line(join_clauses(list_briefly(keys), [reason])) for reason, keys in paths.items())
+
+
+def _describe_options(scenario: Scenario) -> Iterator[Line]:
+    """Yield what each option changes, including what it was not asked to."""
+    unasked = defaultdict[str, list[str]](list)
+    for change in scenario.unasked_changes:
+        unasked[change.option].append(_("also {effect}").format(effect=translate_lazy(change.effect)))
+    if unasked[""]:
+        yield Line(join_clauses(_("the change to all options"), unasked[""]))
+    usual, shown = describe_rushes(scenario.baseline_option.journey), set[str]()
+    for option in scenario.options:
+        effects = unasked[option.name]
+        if len(scenario.options) > 1 or effects:
+            rushes = [text for text in describe_rushes(option.journey) if text not in usual]
+            text = join_clauses(option.name, [*_list_changes(scenario, option), *effects, *rushes])
+            # In a large grid many options share a side effect, so only the first is safe from folding.
+            is_kept = option.name == scenario.baseline or not shown.issuperset(effects)
+            shown.update(effects)
+            yield Line(text, "" if is_kept else option.name)
+
+
+def _list_changes(scenario: Scenario, option: Option) -> list[str]:
+    # The answer is slow to import, and a map alone does not need it.
+    from journeysim.answer import Terms, phrase_findings
+    from journeysim.answer.decision.changes import compare_definitions
+    from journeysim.answer.wording.settings import name_setting
+
+    if option.name == scenario.baseline:
+        return [_("the baseline, as above")]
+    changes = compare_definitions(scenario, scenario.baseline_option, option)
+    written, terms, clauses = scenario.settings["options"].get(option.name, {}), Terms.of(scenario), []
+    for change in changes:
+        value = format_flow_yaml(written.get("set", {}).get(change.facts.get("key")))
+        if change.kind == "complex_setting" and len(value) <= _MAX_VALUE_LENGTH:
+            clauses.append(
+                _("{key} set to {value}").format(key=name_setting(change.facts["key"]), value=value)
+            )
+        else:
+            clauses += phrase_findings([change], terms)
+    clauses = clauses or [_("no changes of its own")]
+    costs = {_("costs {cost} a year"): option.cost_per_year, _("costs {cost} once"): option.cost_once}
+    currency = option.journey.currency
+    clauses += [text.format(cost=f"{cost:,.0f} {currency}".strip()) for text, cost in costs.items() if cost]
+    periods = [branch.period for branch in option.market.banks[0].branches] if option.market else []
+    for period in dict.fromkeys(filter(None, periods)):
+        text = _("applies from {first}") if period.last == date.max else _("applies from {first} to {last}")
+        clauses.append(text.format(first=period.first, last=period.last))
+    return clauses
