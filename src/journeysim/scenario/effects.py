@@ -35,7 +35,9 @@ from journeysim.scenario.key_uses import (
     KeyChange,
     Requirement,
     find_unmet_requirement,
+    to_requirement,
 )
+from journeysim.scenario.prerequisites import find_idle_settings, is_setting_used
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
@@ -132,24 +134,26 @@ def allow_custom_spread(scenario: Scenario) -> Scenario:
     )
 
 
-def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
+def compare_values(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
     """Compare two nested settings and yield (path, before, after) for each value that differs."""
     if before is after:
         return
     if isinstance(before, BaseModel) and type(before) is type(after):
         for name, field in type(before).model_fields.items():
-            yield from _compare(getattr(before, name), getattr(after, name), (*path, field.alias or name))
-        yield from _compare(before.model_extra, after.model_extra, path)
+            yield from compare_values(
+                getattr(before, name), getattr(after, name), (*path, field.alias or name)
+            )
+        yield from compare_values(before.model_extra, after.model_extra, path)
         if path and _list_private_values(before) != _list_private_values(after):
             yield path, before, after
     elif isinstance(before, Mapping) and isinstance(after, Mapping):
         if [key for key in before if key in after] != [key for key in after if key in before]:
             yield path, before, after  # order matters, for example among the lines of hours
         for key in {**before, **after}:
-            yield from _compare(before.get(key), after.get(key), (*path, str(key)))
+            yield from compare_values(before.get(key), after.get(key), (*path, str(key)))
     elif _are_model_tuples(before, after):
         for number, pair in enumerate(zip(before, after, strict=True)):
-            yield from _compare(*pair, (*path, number))
+            yield from compare_values(*pair, (*path, number))
     elif before != after:
         yield path, before, after
 
@@ -172,8 +176,8 @@ def _compare_options(option: Option, baseline: Option) -> Iterator[_KeyDifferenc
     The journey maps, the behaviour and the market are all compared.
     """
     yield from _compare_maps(option, baseline)
-    yield from _compare(baseline.processes, option.processes, ("processes",))
-    differences = _compare(baseline.behaviour, option.behaviour, ("behaviour",))
+    yield from compare_values(baseline.processes, option.processes, ("processes",))
+    differences = compare_values(baseline.behaviour, option.behaviour, ("behaviour",))
     yield from (each for each in differences if each[0] != ("behaviour", "known"))
     if option.market is None or baseline.market is None:
         return
@@ -182,17 +186,17 @@ def _compare_options(option: Option, baseline: Option) -> Iterator[_KeyDifferenc
         yield ("behaviour", *key.split(".")), None, None
     yield from _compare_markets(option.market, baseline.market)
     joiners = [(each.new_customers, each.new_customers and each.joining) for each in (baseline, option)]
-    yield from _compare(joiners[0], joiners[1], ("new_customers",))
+    yield from compare_values(joiners[0], joiners[1], ("new_customers",))
 
 
 def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
     if option.market is None:
-        yield from _compare(baseline.journey, option.journey, ())
+        yield from compare_values(baseline.journey, option.journey, ())
         return
     pairs: dict[IdentityKey, tuple[Journey, Journey]] = {}
     for baseline_branch, branch in option.branches_beside(baseline):
         if baseline_branch.period is not None:
-            yield from _compare(
+            yield from compare_values(
                 (baseline_branch.period, baseline_branch.fading), (branch.period, branch.fading), ("period",)
             )
         maps = [
@@ -202,11 +206,11 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
         if _is_outside_horizon(option):
             # A period does not apply to prices.
             yield from (
-                each for each in _compare(*maps.pop(), ()) if each[0][-1] in Segment.list_keys("price")
+                each for each in compare_values(*maps.pop(), ()) if each[0][-1] in Segment.list_keys("price")
             )
         pairs |= {IdentityKey(*pair): pair for pair in maps}
     for before, after in pairs.values():
-        yield from _compare(before, after, ())
+        yield from compare_values(before, after, ())
 
 
 def _is_outside_horizon(option: Option) -> bool:
@@ -224,13 +228,13 @@ def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifferenc
     for field in fields(market):
         # The loader rejects a different network, and the segment shares come from the map.
         if field.name not in ("banks", "network", "segment_share"):
-            yield from _compare(
+            yield from compare_values(
                 getattr(baseline, field.name), getattr(market, field.name), ("market", field.name)
             )
     for before, after in zip(baseline.banks[OURS + 1 :], market.banks[OURS + 1 :], strict=True):
         for key, name in (("score", "scores"), ("reputation", "reputation"), ("opens", "opens")):
             path = ("market", "rivals", after.name, key)
-            yield from _compare(getattr(before, name), getattr(after, name), path)
+            yield from compare_values(getattr(before, name), getattr(after, name), path)
 
 
 def warn_of_inert_changes(
@@ -256,6 +260,8 @@ def warn_of_inert_changes(
             continue
         effect, patches = find_option_effect(option, baseline), changes[option.name]
         written = [(patch, key) for patch in patches for key in _find_written_keys(patch, effect)]
+        idle = [*_find_idle_keys(option, baseline, patches, [key.path for _, key in written])]
+        written += idle
         if patches and patches[0].loc[0] == "grid":
             for patch, key in written:
                 warning = _build_key_warning(
@@ -264,7 +270,7 @@ def warn_of_inert_changes(
                 in_grid.setdefault(patch.path, warning)
             useful_in_grid |= {
                 each.path for each in patches if any(_covers_path(each, at) for at in effect.effective)
-            }
+            } - {patch.path for patch, _ in idle}
             continue
         problem = describe_inert_option(option)
         for patch, key in written:
@@ -367,6 +373,33 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
         is_written = _covers_path(patch, key.path) and get_nested(patch.value, inside) is not None
         if is_written and not (has_effect and key.requirement is DESCRIPTIVE):
             yield key
+
+
+def _find_idle_keys(
+    option: Option, baseline: Option, patches: Sequence[Patch], reported: Sequence[Loc]
+) -> Iterator[tuple[Patch, InertKey]]:
+    """Yield the further settings that an option writes and none of its maps uses, as in a new step."""
+    branches = [(before.journey, after.journey) for before, after in option.branches_beside(baseline)]
+    pairs = {IdentityKey(*pair): pair for pair in branches or [(baseline.journey, option.journey)]}
+    for before, after in pairs.values():
+        for loc, missing in find_idle_settings(after, before).items():
+            requirement = to_requirement(missing, loc)
+            is_used = any(is_setting_used(journey, loc) for _, journey in pairs.values())
+            if is_used or any(path[: len(loc)] == loc for path in reported):
+                continue
+            is_new = get_nested(before.document.data, loc) is None
+            # Making a used setting idle has an effect, as when a segment loses its priority.
+            if missing.is_value_irrelevant and requirement.is_met(
+                KeyChange(loc, None, None, option, baseline)
+            ):
+                continue
+            if not is_new and is_setting_used(before, loc):
+                continue
+            for patch in patches:
+                # A rewritten table can carry along entries that were unused before.
+                is_meant = patch.value is not REMOVE and (is_new or len(_get_parts(patch)) >= len(loc))
+                if is_meant and any(_covers_path(patch, at) for at in (loc, after.document.trace(loc))):
+                    yield patch, InertKey(loc, requirement, lazy_format(missing.hint))
 
 
 def list_changes_for_all_banks(scenario: Scenario) -> list[str]:

@@ -184,7 +184,11 @@ def test_strong_tie_weight_is_effective_with_weak_ties(weak):
 @pytest.mark.parametrize(
     "changes",
     [
-        {"segments.regular.priority": 3, "queues.line.discipline": "priority"},
+        {
+            "needs.cash.share": 0.8,
+            "needs.urgent": {"share": 0.2, "start": "counter", "priority": 0},
+            "queues.line.discipline": "priority",
+        },
         {"touchpoints.counter.channel": "app"},
         {"hours": {"mon-fri": "09:00-10:00"}},
         {"behaviour.waiting.conditions.seated": 0.5},
@@ -220,7 +224,7 @@ def test_change_of_unit_alone_is_effective():
 
 
 def test_inert_key_among_effective_keys_is_reported():
-    scenario = make_scenario({"staff.tellers.count": 3, "behaviour.survey.satisfied": 0.9}, market=MARKET)
+    scenario = make_scenario({"arrivals.day_cv": 0.3, "behaviour.survey.satisfied": 0.9}, market=MARKET)
     (warning,) = scenario.warnings
     assert warning.problem.startswith("no effect: behaviour.survey.satisfied calibrates the baseline")
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
@@ -239,6 +243,7 @@ def test_labels_in_replaced_section_do_not_warn():
         "stage": "Quick",
         "queue": "line",
         "service_time": {"constant": "1 min"},
+        "wrap_up": {"constant": "1 min"},
         "next": [{"to": "desk", "probability": 0.01}, {"to": "leave"}],
     }
     assert make_scenario({"touchpoints.counter": counter}).warnings == ()
@@ -278,7 +283,7 @@ def test_grid_warns_once_for_inert_key_and_not_for_current_value():
 
 
 def test_calibration_key_in_baseline_option_does_not_warn():
-    options = {"Today": {"behaviour.churn.annual_rate": 0.1}, "Other": {"staff.tellers.count": 3}}
+    options = {"Today": {"behaviour.churn.annual_rate": 0.1}, "Other": {"arrivals.day_cv": 0.3}}
     assert what_if(SMALL_MAP, options, market=MARKET).warnings == ()
 
 
