@@ -27,6 +27,7 @@ changed:
         hours: 09:00-17:00
         break: 60 min
         between: 12:00-14:00
+  remove: [staff.tellers.shifts.lunch help]
 show:
   from: 09:00
   until: 17:30

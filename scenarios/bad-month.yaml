@@ -26,6 +26,7 @@ options:
     period: {from: 2027-03-04, until: 2027-04-03}
     set:
       staff.tellers.count: 2
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
   Silent:
     compare_only: true
@@ -44,6 +45,7 @@ options:
       behaviour.word_of_mouth.probability: 0
       behaviour.complaints.media_reach: 0
       behaviour.churn.contagion: 0
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
 contrasts:
   Echo of word of mouth:

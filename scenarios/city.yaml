@@ -26,13 +26,14 @@ set:
   arrivals.volume_factor: 0.29    # 3,500 customers instead of the map's 12,000
   staff.machines.count: 1
   staff.tellers.count: {09:00: 1, 12:00: 2, 15:00: 1}
+remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
 options:
   Today: {}
 
   Two tellers all day:
     set:
-      staff.tellers.count: 2
+      staff.tellers.count: {09:00: 2}    # replaces the whole timetable
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

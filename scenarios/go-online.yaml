@@ -60,6 +60,7 @@ options:
     set:
       touchpoints.at_home.next.app.probability: 0.4
       staff.tellers.count: {09:00: 4, 12:00: 4, 14:00: 3}
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -44,6 +44,7 @@ options:
     set:
       market.rivals.New bank.opens: 2027-04-01
       staff.tellers.count: {09:00: 4, 12:00: 5, 14:00: 4}
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
   No rival opens:
     compare_only: true

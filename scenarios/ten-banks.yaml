@@ -63,6 +63,7 @@ options:
   Two tellers fewer:
     set:
       staff.tellers.count: 2
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -23,6 +23,7 @@ options:
       staff.tellers.count: 3
       staff.tellers.serves: [counter_line]
       staff.vip_teller: {count: 1, serves: [vip_line], cost_per_hour: 60, attentive_share: 0.8}
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
   VIP window helps others:
     description: One teller serves all VIPs, and other customers when no VIP is waiting.
@@ -34,6 +35,7 @@ options:
         serves: [vip_line, counter_line]
         cost_per_hour: 60
         attentive_share: 0.8
+    remove: [staff.tellers.shifts]    # the count of open windows replaces them
 
   Nobody first:
     description: All customers share one queue and are served in order of arrival.
