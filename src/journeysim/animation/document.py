@@ -103,7 +103,7 @@ def animate(
     Examples
     --------
     >>> import journeysim
-    >>> options = {"Today": {}, "Five tellers": {"staff.tellers.count": 5}}
+    >>> options = {"Today": {}, "Five tellers": {"staff.tellers.count": "+1"}}
     >>> result = journeysim.run("city-branch", options=options, days=1, replications=2)
     >>> journeysim.animate(result).save("tellers.html").name
     'tellers.html'

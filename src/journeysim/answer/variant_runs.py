@@ -44,7 +44,7 @@ def compare(
     Examples
     --------
     >>> import journeysim
-    >>> options = {"Today": {}, "Five": {"staff.tellers.count": 5}}
+    >>> options = {"Today": {}, "Five": {"staff.tellers.count": "+1"}}
     >>> scenario = journeysim.what_if("city-branch", options, days=1)
     >>> variants = {"usual": {}, "quiet": {"arrivals.volume_factor": 0.6}}
     >>> comparison = journeysim.compare(scenario, variants, replications=2)

@@ -41,6 +41,7 @@ from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.scenario import resolve_option_name
 from journeysim.scenario.scenario_loader import parse_change
+from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.word_of_mouth_models import MODELS
 
 Source = Scenario | Journey | str | Path | Mapping[str, Any]
@@ -120,6 +121,8 @@ class Baseline:
 
     def _build_options(self, changes: Mapping[str, Any]) -> dict[str, Any]:
         what_if = {**self.entry, "set": {**self.entry.get("set", {}), **convert_value(changes)}}
+        if outdated := {*list_confirmations(self.entry)} - {*list_confirmations(what_if)}:
+            what_if["remove"] = [path for path in self.entry["remove"] if path not in outdated]
         return {DEFAULT_OPTION_NAME: {}} | ({WHAT_IF: what_if} if changes or self.option else {})
 
     def _check_independence(self) -> None:

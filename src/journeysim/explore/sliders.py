@@ -31,6 +31,7 @@ from journeysim.language import (
 )
 from journeysim.market import OURS
 from journeysim.scenario import Option, Scenario
+from journeysim.scenario.unasked_changes import keep_bookings
 
 SliderKind = Literal["staff", "delay", "visits", "service_time", "attentive", "extra_wait"]
 
@@ -277,6 +278,7 @@ def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) ->
         case "staff":
             if slider.group in journey.staff:
                 yield join_path("staff", slider.group, "count"), f"+{step}" if step > 0 else step
+                yield from keep_bookings(journey, slider.group, is_increase=step > 0).items()
         case "visits":
             yield "arrivals.visit_frequency", round(journey.arrivals.visit_frequency * (1 + step / 100), 4)
         case "service_time":

@@ -194,6 +194,9 @@ def _confirm_plan(
     with use_language(without_labels(get_language())):  # the run's folder is named after the scenario
         name = _("{scenario}, shifts").format(scenario=scenario.name)
     confirmation = what_if(journey, {_(TODAY): {}, _(SHIFTS_FOUND): patches}, name=name, **settings)
+    if replaced := [path for each in confirmation.unasked_changes for path in each.removals]:
+        found = {"set": patches, "remove": replaced}
+        confirmation = what_if(journey, {_(TODAY): {}, _(SHIFTS_FOUND): found}, name=name, **settings)
     # The same command finds the same shifts, so a saved confirmation run can always be resumed.
     run = run_scenario(confirmation, replace(execution, resume=True), steps=True)
     named = {_(known): known for known in (TODAY, SHIFTS_FOUND)}

@@ -110,8 +110,15 @@ class Replacement:
         elif key == "waiting_conditions" and new and not any(each in new for each in old):
             self.losses += [Loss((*loc, each), None) for each in old]
             self.lines[loc] = [*old, *new]
+        elif key == "count" and "instead_of" in get_entries(old):
+            self._keep(loc, new)  # the loss of the group's shifts stands for that of its recorded roster
         elif isinstance(old, dict) and self.model is Journey and _is_single(new):
             self._flatten(loc, old, new)
+        elif get_entries(new).get("every day") == old:  # one day now differs from the others
+            self._compare(loc, {"every day": old}, new)
+        elif key == "count" and "file" in get_entries(old) and "file" not in get_entries(new):
+            self._keep(loc, new)
+            self._drop((*loc, "file"), old["file"])
         elif isinstance(old, dict) and isinstance(new, dict) and not _covers_the_day(old, new):
             for name in new | old:
                 self._compare((*loc, name), old.get(name), new.get(name))

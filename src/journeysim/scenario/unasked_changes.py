@@ -6,6 +6,7 @@ reports what else has changed together with the lines that would leave it alone.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -14,7 +15,7 @@ from statistics import fmean
 from typing import Any, NamedTuple
 
 from journeysim.errors import Problem, format_inline_value
-from journeysim.journey import REMOVE, Document, Journey, Loc, Patch
+from journeysim.journey import REMOVE, Document, Journey, Loc, Patch, split_path
 from journeysim.journey.schema.other_forms import translate_path
 from journeysim.journey.yaml.reader import get_entries, get_nested, overlaps_any, with_nested
 from journeysim.journey.yaml.scalars import is_duration
@@ -112,6 +113,28 @@ def was_replaced(patch: Patch, edits: Sequence[Edit]) -> bool:
     return was_there and not has_key(edits[-1].after)
 
 
+def list_confirmations(entry: Mapping[str, Any]) -> list[str]:
+    """Return the paths under an option's ``remove`` that only confirm what its ``set`` replaces."""
+
+    def drops(changed: list[str], value: Any, removed: list[str]) -> bool:
+        if re.search(r"(^|: )'?[+-][0-9]", str(value)):  # a relative change replaces nothing
+            return False
+        if changed[-1] == "count" and removed == [*changed[:-1], "shifts"]:
+            return True
+        return removed[: len(changed)] == changed and look_up(value, removed[len(changed) :]) is None
+
+    changes = [(split_path(path), value) for path, value in entry.get("set", {}).items()]
+    return [
+        path for path in entry.get("remove", ()) if any(drops(*each, split_path(path)) for each in changes)
+    ]
+
+
+def list_real_removals(entry: Mapping[str, Any]) -> list[str]:
+    """Return the paths under an option's ``remove`` that change something."""
+    confirmations = list_confirmations(entry)
+    return [path for path in entry.get("remove", ()) if path not in confirmations]
+
+
 def _is_own(patch: Patch) -> bool:
     return patch.loc[:1] in (("options",), ("grid",))
 
@@ -202,8 +225,18 @@ def _find_changed_bookings(
         yield Overreach(patch, [loss], {} if patch.value is REMOVE else lines, hint)
 
 
-def _count_daily_slots(journey: Journey, days: Sequence[date]) -> float:
+def _count_daily_slots(journey: Journey, days: Iterable[date]) -> float:
     return fmean([len(booked.minute) for day in days if (booked := journey.booked_on(day))] or [0])
+
+
+def keep_bookings(journey: Journey, group: str, *, is_increase: bool) -> dict[str, int]:
+    """Return the change, if any is needed, that keeps the bookings when a group's headcount changes."""
+    rule = journey.arrivals.appointments
+    # While some slots stay free, more of them attract no more bookings.
+    if rule is None or group not in journey.groups_with_slots() or (is_increase and rule.taken < 1):
+        return {}
+    slots = round(_count_daily_slots(journey, journey.open_dates))
+    return {"arrivals.appointments.per_day": slots} if slots else {}
 
 
 def describe_overreach(option: str, written: Patch, found: Overreach) -> UnaskedChange:

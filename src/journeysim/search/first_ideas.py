@@ -16,6 +16,7 @@ from journeysim.language import _, join_sentences
 from journeysim.roster.targets import find_file_groups, find_serving_groups
 from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
+from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.search.ranking import claim_unique_name, reload_scenario
 from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
 
@@ -123,7 +124,9 @@ def _suggest_for_waits(run: Run, journey: Journey) -> Iterator[_Idea]:
     worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.").format(
         start=format_time(hour[0]), end=format_end_time(hour[1]), n=f"{_sum_late_customers(late, hour):.0f}"
     )
-    yield _Idea(worst, {title: {join_path("staff", group, "shifts", _("extra help")): shift}} | _hire(group))
+    yield _Idea(
+        worst, {title: {join_path("staff", group, "shifts", _("extra help")): shift}} | _hire(journey, group)
+    )
 
 
 def _suggest_for_backlog(run: Run, journey: Journey) -> Iterator[_Idea]:
@@ -138,12 +141,14 @@ def _suggest_for_backlog(run: Run, journey: Journey) -> Iterator[_Idea]:
     if backlogs:
         _files, place, group = max(backlogs)
         reason = _("More than a day's work is waiting at {place}.").format(place=place.replace("_", " "))
-        yield _Idea(reason, _hire(group))
+        yield _Idea(reason, _hire(journey, group))
 
 
-def _hire(group: str) -> dict[str, dict[str, Any]]:
+def _hire(journey: Journey, group: str) -> dict[str, dict[str, Any]]:
     title = _("One more of the {group} all day").format(group=group.replace("_", " "))
-    return {title: {join_path("staff", group, "count"): "+1"}}
+    return {
+        title: {join_path("staff", group, "count"): "+1", **keep_bookings(journey, group, is_increase=True)}
+    }
 
 
 def _count_late_by_half_hour(run: Run) -> dict[int, float]:

@@ -28,6 +28,7 @@ from journeysim.language import (
 )
 from journeysim.running import Progress
 from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
+from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import (
     TODAY,
@@ -218,7 +219,12 @@ def _add_absence_option(scenario: Scenario) -> Scenario:
         )
     behind = _find_back_office_staff(today.journey)
     largest = max(people, key=lambda name: (name not in behind, _count_peak_staff(today, name)))
-    one_fewer = {join_path("staff", largest, "absent"): {"every day": 1}}
+    # A new ``absent`` would replace the map's own absences.
+    key, value = ("count", -1) if today.journey.staff[largest].absent else ("absent", {"every day": 1})
+    one_fewer = {
+        join_path("staff", largest, key): value,
+        **keep_bookings(today.journey, largest, is_increase=False),
+    }
     options = {today.name: {}, _(_ONE_FEWER_LABEL).format(staff=largest): one_fewer}
     return what_if(today.journey, options, name=scenario.name, seed=scenario.seed, days=1)
 

@@ -276,11 +276,12 @@ def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[st
 def _add_changes(option: Mapping[str, Any], changes: Mapping[str, Any]) -> dict[str, Any]:
     """Merge further changes into the definition of a what-if option.
 
-    The option's own changes inside a replaced section are dropped.
+    The option's own changes inside a replaced section are dropped. A new ``count`` replaces the shifts.
     """
     replaced = tuple(f"{path}." for path in changes)
     kept = {path: value for path, value in option.get("set", {}).items() if not path.startswith(replaced)}
     removed = [path for path in option.get("remove", ()) if not path.startswith(replaced)]
+    removed += [f"{path.removesuffix('count')}shifts" for path in changes if path.endswith(".count")]
     added = {
         path: more for path, more in option.get("add", {}).items() if not f"{path}.".startswith(replaced)
     }

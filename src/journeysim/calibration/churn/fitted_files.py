@@ -35,6 +35,7 @@ from journeysim.market import (
     load_behaviour_document,
 )
 from journeysim.scenario import what_if
+from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
 from journeysim.utils.files import to_yaml, write_atomically
 
@@ -149,11 +150,20 @@ def _build_scenario(fit: CustomerFit, behaviour: Path) -> dict[str, Any]:
         scenario["set"] = (
             {"segments": by_name} if segments else {"segments.customer.margin_per_year": _EXAMPLE_MARGIN}
         )
+        if segments and (
+            replaced := [f"segments.{name}" for name in journey.segments if name not in segments]
+        ):
+            scenario["remove"] = replaced
     churn = {name: round(min(each.annual_churn, 0.9999), 4) for name, each in segments.items()}
     scenario["market"] = {"customers": customers} | ({"churn_per_year": churn} if churn else {})
     for key, value in fit.scenario.items():
         scenario[key] = {**scenario.get(key, {}), **value} if isinstance(value, Mapping) else value
-    more = {f"One more in {name}": {"set": {f"staff.{name}.count": "+1"}} for name in [*journey.staff][:1]}
+    more = {
+        f"One more in {name}": {
+            "set": {f"staff.{name}.count": "+1", **keep_bookings(journey, name, is_increase=True)}
+        }
+        for name in [*journey.staff][:1]
+    }
     return scenario | {"options": {"Today": {}, **more}}
 
 

@@ -26,6 +26,7 @@ from journeysim.language import _, get_language, gettext_noop, translate_lazy, t
 from journeysim.market import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
+from journeysim.scenario.unasked_changes import list_real_removals
 from journeysim.utils.text_tables import DataTable
 
 MAX_LISTED_OPTIONS = 100
@@ -198,7 +199,7 @@ def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> lis
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
         *(f"{path}: {format_inline_value(value)}" for path, value in (document.get("set") or {}).items()),
-        *(_("{path}: removed").format(path=path) for path in document.get("remove") or ()),
+        *(_("{path}: removed").format(path=path) for path in list_real_removals(document)),
         f"processes: {', '.join(option.processes)}" if option.processes else "",
         _("only {days}").format(days=_format_period(period)) if period else "",
         _("the effect of training halves every {n} months").format(n=f"{months:g}") if months else "",
