@@ -96,8 +96,8 @@ The run is saved under runs/. To extend it, repeat the command with more --repli
 \b
 Examples:
   journeysim run lunch-hour
-  journeysim run city-branch --set staff.tellers.count=5 --replications 100
-  journeysim run city-branch --grid staff.tellers.count=3..6 -o sweep.png
+  journeysim run city-branch --set staff.tellers.count=+1 --replications 100
+  journeysim run city-branch --grid staff.tellers.count=-1,+1,+2 -o sweep.png
   journeysim run lunch-hour --months 6 -o answer.xlsx
   journeysim run RUN --details                          # RUN is the folder of a run
   journeysim run RUN --table staff
@@ -171,7 +171,7 @@ The map's values move up and down by 20%, and staff counts by 1.
 Examples:
   journeysim sensitivity RUN
   journeysim sensitivity lunch-hour --metric customers_end --option 'Fifth teller at lunch'
-  journeysim sensitivity city-branch --metric wait_mean_min --vary staff.tellers.count=3..6
+  journeysim sensitivity city-branch --metric wait_mean_min --vary staff.tellers.count=-1..+2
 """,
     ),
     "backtest": (

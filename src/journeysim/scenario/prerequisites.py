@@ -175,6 +175,7 @@ def _follows_country(journey: Journey, _: Loc) -> bool:
     steps = journey.touchpoints.values()
     return (
         journey.calendar.follows_country(journey.day_keys)
+        or "holiday" in journey.day_types  # whose own dates are checked instead
         or any(re.search("after|before", term) for term in _list_day_terms(journey))
         or any(step.without_customer or any(rule.after for rule in step.next) for step in steps)
         or bool(journey.people or journey.has_files_by_day or journey.arrivals.recorded is not None)

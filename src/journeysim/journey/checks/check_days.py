@@ -29,7 +29,7 @@ from journeysim.journey.checks.day_texts import WEEKDAY_NAMES, describe_weekdays
 from journeysim.journey.checks.duties import DailyWork, list_daily_work
 from journeysim.journey.checks.own_shifts import find_file_queues
 from journeysim.journey.checks.shifts import warn_of_cut_shifts, warn_of_untouched_files
-from journeysim.journey.schema.demand import Arrivals, ListedArrivals
+from journeysim.journey.schema.demand import IGNORED_SEGMENT, Appointments, Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.servers import RosterFile, RosterTable
@@ -679,8 +679,8 @@ def _check_arrival_files(checker: MapChecker) -> None:
         _report_outside_hours(
             checker, ("arrivals", "from_log"), outside, len(recorded.minute), all_outside, some_outside
         )
-    if rule is not None and rule.every_min is not None and rule.need is not None:
-        checker.check_defined((*loc, "need"), rule.need, "needs")
+    if rule is not None and rule.has_slots:
+        _check_slot_names(checker, rule)
     if booked is not None:
         rows = len(booked.minute)
         if recorded is not None and booked.day is not None:
@@ -696,6 +696,16 @@ def _check_arrival_files(checker: MapChecker) -> None:
         _report_outside_hours(
             checker, loc, _count_outside_hours(checker.journey, booked), rows, all_outside, some_outside
         )
+
+
+def _check_slot_names(checker: MapChecker, rule: Appointments) -> None:
+    """Check the need and the segment for which appointment slots are booked."""
+    loc, segments = ("arrivals", "appointments"), checker.journey.segments
+    if rule.need is not None:
+        checker.check_defined((*loc, "need"), rule.need, "needs")
+    if rule.segment and rule.segment not in segments and not rule.segment.endswith(IGNORED_SEGMENT):
+        problem = gettext_noop("unknown segment, so booked customers are drawn from all segments")
+        checker.warn((*loc, "segment"), problem, rule.segment, suggest_name(rule.segment, segments))
 
 
 def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise, product
-from typing import Any
+from typing import Any, ClassVar
 
 import numpy as np
 from pydantic import ValidationError
@@ -17,6 +18,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import replace_working_days
 from journeysim.journey.yaml.reader import Document, Loc, get_nested, with_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, make_value_error, parse_duration
+from journeysim.utils.units import FloatArray
 
 
 @dataclass
@@ -27,6 +29,10 @@ class WrittenDistribution:
     loc: Loc
     parsed: Distribution  # without the values of its files
     in_working_days: bool
+    # The ``load`` module sets these, because the schema cannot import it or the checks.
+    build_map: ClassVar[Callable[[Document], Journey]]
+    compute_mix: ClassVar[Callable[[Journey], FloatArray]]
+    compute_steps: ClassVar[Callable[[Journey], FloatArray]]
 
     @classmethod
     def read(cls, document: Document, loc: Loc) -> WrittenDistribution | None:
@@ -66,10 +72,8 @@ class WrittenDistribution:
 
     @cached_property
     def _journey(self) -> Journey:
-        from journeysim.journey.load import build_journey  # which imports the patches
-
         try:
-            return build_journey(self.document, as_sketch=True)
+            return WrittenDistribution.build_map(self.document)
         except InputError:
             raise make_value_error(
                 "this change needs the rest of the map to be valid",
@@ -107,23 +111,18 @@ class WrittenDistribution:
 
 def _weigh_customers(journey: Journey, loc: Loc) -> dict[tuple[str, str], float]:
     """Return how often a setting applies to each segment and need, per arriving customer."""
-    from journeysim.journey.checks.routes import compute_case_steps
-    from journeysim.journey.checks.workload import compute_arrival_mix
-
-    weights = compute_arrival_mix(journey).ravel()
+    weights = WrittenDistribution.compute_mix(journey).ravel()
     is_here = [
         loc[:2] in (("touchpoints", name), *(("queues", line) for line in journey.lines_of(step)))
         for name, step in journey.touchpoints.items()
     ]
     if any(is_here):
-        weights = weights * compute_case_steps(journey)[is_here].sum(axis=0)
+        weights = weights * WrittenDistribution.compute_steps(journey)[is_here].sum(axis=0)
     named = dict(pairwise(loc))
     only_segment, only_need = named.get("segments", named.get("by_segment")), named.get("by_need")
     return {
         (segment, need): float(weight)
-        for (segment, need), weight in zip(
-            product(journey.segments, journey.needs), weights.flat, strict=True
-        )
+        for (segment, need), weight in zip(product(journey.segments, journey.needs), weights, strict=True)
         if (segment == only_segment or only_segment not in journey.segments)
         and (need == only_need or only_need not in journey.needs)
     }

@@ -75,7 +75,7 @@ def test_rows_in_whole_years_equal_their_cohort_table(tmp_path, header, yes, no,
     path.write_text("\n".join([header, *rows, *[f"7,{no}"] * left[-1], f",{no}"]), encoding="utf-8")
     fit = fit_customers(path)
     assert fit.parameters == fit_customers(table).parameters
-    assert "1 rows without a tenure" in str(fit)
+    assert "1 row without a tenure" in str(fit)
     assert ("was read as years" in str(fit)) == (header == "tenure,churned")
 
 
