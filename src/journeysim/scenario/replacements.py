@@ -119,6 +119,11 @@ class Replacement:
         elif key == "count" and "file" in get_entries(old) and "file" not in get_entries(new):
             self._keep(loc, new)
             self._drop((*loc, "file"), old["file"])
+        elif _is_timetable(new) and get_entries(old) and not any(map(is_time_like, old)):
+            first, *others = old  # a timetable for all days replaces values by day
+            self.lines[(*loc, first)] = new
+            for day in others:
+                self._drop((*loc, day), old[day])
         elif isinstance(old, dict) and isinstance(new, dict) and not _covers_the_day(old, new):
             for name in new | old:
                 self._compare((*loc, name), old.get(name), new.get(name))
@@ -146,7 +151,8 @@ class Replacement:
         group, at_count = str(loc[1]), (*loc[:2], "count")
         has_breaks = any("break" in get_entries(each) for each in shifts.values())
         count = get_nested(self.after.data, at_count)
-        if not has_breaks and at_count in self.lines and len({*self._sample(at_count)}) == 1:
+        is_level = not has_breaks and at_count in self.lines and len({*self._sample(at_count)}) == 1
+        if is_level or count == 0:
             return
         effect = (
             lazy_format("drops the shifts of {}, with their breaks", group)
@@ -158,7 +164,7 @@ class Replacement:
             (name, shift), *others = shifts.items()
             if others or not isinstance(get_entries(shift).get("people"), int):
                 self.lines[at_count] = self._express_as_change(at_count, count)
-            else:
+            elif count != shift["people"]:
                 self.lines[(*loc, name, "people")] = count
         elif isinstance(count, dict) and self.lines.pop(at_count, None):
             self.lines |= self._express_as_shifts(at_count, count)
@@ -212,7 +218,10 @@ class Replacement:
         elif is_timetable and new and isinstance(new, int | float) and len({*self._sample(loc)}) > 1:
             effect = lazy_format("drops the timetable of {}, with its peaks", format_path(loc))
             self.losses.append(Loss((*loc, next(iter(old))), old, effect))
-            self.lines[loc] = self._express_as_change(loc, new)
+            if (change := self._express_as_change(loc, new)) != "+0":
+                self.lines[loc] = change
+            else:  # the usual headcount, which is meant for the other times too
+                self.lines |= {(*loc, when): new for when in old if old[when] != new and "file" not in old}
         else:
             self._keep(loc, new)
 
@@ -282,9 +291,13 @@ def _is_single(value: Any) -> bool:
     return not isinstance(value, dict) or "open" in value
 
 
+def _is_timetable(value: Any) -> bool:
+    return bool(get_entries(value)) and all(map(is_time_like, value))
+
+
 def _covers_the_day(old: dict[str, Any], new: dict[str, Any]) -> bool:
     """Return whether a new timetable starts no later than the old one, and so says all that it did."""
-    if not (old and new and all(map(is_time_like, [*old, *new]))):
+    if not (_is_timetable(old) and _is_timetable(new)):
         return False
     return min(time.zfill(5) for time in new) <= min(time.zfill(5) for time in old)
 

@@ -14,6 +14,7 @@ from journeysim.scenario.unasked_changes import (
     UnaskedChange,
     describe_overreach,
     inspect_market_changes,
+    merge_warnings,
 )
 from journeysim.scenario.unused_settings import find_unused_settings
 
@@ -59,5 +60,9 @@ def report_side_effects(
     ]
     # Branches can repeat a side effect, and the values of a grid share one warning.
     unique = {(each.option, each.path, each.effect): each for each in found}.values()
-    warnings = {(each.path, each.warning.problem): each.warning for each in unique}.values()
+    alike: dict[object, list[UnaskedChange]] = {}
+    for each in unique:
+        alike.setdefault((each.path, each.warning.problem), []).append(each)
+    swept = {name for name, own in changes.items() if any(patch.loc[:1] == ("grid",) for patch in own)}
+    warnings = (merge_warnings(group, is_grid=group[0].option in swept) for group in alike.values())
     return replace(scenario, unasked_changes=(*unique,), warnings=(*warnings, *scenario.warnings))

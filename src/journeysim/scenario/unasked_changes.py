@@ -19,7 +19,7 @@ from journeysim.journey import REMOVE, Document, Journey, Loc, Patch, split_path
 from journeysim.journey.schema.other_forms import translate_path
 from journeysim.journey.yaml.reader import get_entries, get_nested, overlaps_any, with_nested
 from journeysim.journey.yaml.scalars import is_duration
-from journeysim.language import join_messages, join_names, lazy_format, translate_lazy
+from journeysim.language import gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.market.settings import MarketFile
 from journeysim.scenario.replacements import Loss, Replacement, format_path, look_up, try_to_build
 
@@ -246,15 +246,34 @@ def describe_overreach(option: str, written: Patch, found: Overreach) -> Unasked
     if len(dropped) > _MAX_LISTED:
         dropped[_MAX_LISTED - 1 :] = [lazy_format("{} other keys", len(dropped) - _MAX_LISTED + 1)]
     effects = [*dict.fromkeys(each.effect for each in found.losses if each.effect)]
-    effect = join_names([*effects, *[lazy_format("drops {}", join_names(dropped))] * bool(dropped)])
+    effect = join_effects([*effects, *[lazy_format("drops {}", join_names(dropped))] * bool(dropped)])
     changes = {format_path((*prefix, *loc)): value for loc, value in found.lines.items()}
     removals = {format_path((*prefix, *each.path)): None for each in found.losses if each.is_removable}
     hint = found.hint or _write_hint(written, changes, [*removals])
     place, problem = written.path_place, lazy_format("this change also {}", effect)
     if written.loc[:1] == ("options",):
         problem = lazy_format("option {} also {}", option, effect)
-    warning = Problem(place.file, place.line, place.column, written.spell(), problem, hint=hint)
+    path = "" if place.file == written.path else written.spell()  # an argument is its own place
+    warning = Problem(place.file, place.line, place.column, path, problem, hint=hint)
     return UnaskedChange(option, written.spell(), effect, hint, changes, (*removals,), warning)
+
+
+def join_effects(effects: Iterable[str]) -> str:
+    """Join the predicates of side effects."""
+    return join_messages(effects, gettext_noop("{0}, and {1}"))
+
+
+def merge_warnings(alike: Sequence[UnaskedChange], *, is_grid: bool) -> Problem:
+    """Return one warning for the same side effect. For a grid, its hint lists the values to sweep."""
+    warning, paths = alike[-1].warning, {path for each in alike for path in each.changes}
+    if not is_grid or len(paths) != 1:
+        return warning
+    values = dict.fromkeys(_format_value(value) for each in alike for value in each.changes.values())
+    return replace(warning, hint=lazy_format("write {} instead", f"{paths.pop()}: [{', '.join(values)}]"))
+
+
+def _format_value(value: Any) -> str:
+    return value if isinstance(value, str) else format_inline_value(value)
 
 
 def _name_dropped(prefix: Loc, loss: Loss) -> str:
@@ -264,9 +283,7 @@ def _name_dropped(prefix: Loc, loss: Loss) -> str:
 
 def _write_hint(patch: Patch, changes: Mapping[str, Any], removals: Sequence[str]) -> str:
     """Return the lines to write instead, in the syntax in which the change was given."""
-    texts = {
-        path: each if isinstance(each, str) else format_inline_value(each) for path, each in changes.items()
-    }
+    texts = {path: _format_value(each) for path, each in changes.items()}
     is_argument, is_flag = patch.path == "market", patch.path_place.file.startswith("--set")
     if is_argument:
         lines = f"set={dict(changes)!r}"
@@ -274,6 +291,7 @@ def _write_hint(patch: Patch, changes: Mapping[str, Any], removals: Sequence[str
         lines = " ".join(f'--set "{path}={text}"' for path, text in texts.items())
     else:
         lines = ", ".join(f"{path}: {text}" for path, text in texts.items())
+        lines = f"set: {{{lines}}}" if len(texts) > 1 else lines
     hint = lazy_format("write {} instead", lines) if changes else lazy_format("leave this change out")
     if is_argument or is_flag or not removals or patch.loc[:1] == ("grid",):
         return hint

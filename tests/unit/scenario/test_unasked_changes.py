@@ -98,6 +98,7 @@ def test_side_effect_is_reported_with_remedies_that_work(typed, effect, line):
         "staff.tellers.count: '+1'",
         "staff.tellers.count.14:00: 3",
         "staff.kiosks: 3",
+        "staff.tellers.count: 0",
         "staff.hosts.count: 2",
         "staff.advisers: {count: {09:00: 2, 14:00: 3}, cost_per_hour: 30}",
         "staff.kiosks.shifts.noon: {people: 1, on: mon-fri}",
@@ -124,11 +125,26 @@ def test_slots_that_follow_the_staff_are_a_side_effect_if_they_fill(taken, effec
     assert not load(more | {"arrivals.appointments.every": "30 min"}, set=common).unasked_changes
 
 
+def test_timetable_that_replaces_counts_by_day_is_given_to_the_usual_days():
+    by_day, timetable = {"staff.kiosks.count": {"mon-thu": 2, "fri": 1}}, {"09:00": 2, "12:00": 3}
+    (found,) = load({"staff.kiosks.count": timetable}, set=by_day).unasked_changes
+    assert found.changes == {"staff.kiosks.count.mon-thu": timetable}
+    assert not load(found.changes, set=by_day).unasked_changes
+
+
+def test_map_without_short_forms_names_the_default_spread():
+    options = {"Today": {}, "New": {"touchpoints.counter.service_time": "3 min"}}
+    complete = journeysim.load_journey(read(MAP)).document.data
+    (found,) = journeysim.what_if(complete, options).unasked_changes
+    assert found.effect.endswith("with the default (gamma, cv 0.5)")
+
+
 def test_grids_variants_branches_and_arguments_are_covered(tmp_path):
     path = "touchpoints.counter.service_time"
     grid = journeysim.what_if(read(MAP), grid={path: ["2 min", "4 min"]})
     assert len(grid.unasked_changes) == 2
     assert sum("spread" in each.problem for each in grid.warnings) == 1
+    assert grid.warnings[0].hint == f"write {path}.mean: [2 min, 4 min] instead"
     varied = journeysim.what_if(read(MAP), variants={"a": {}, "b": {"set": {path: "2 min"}}})
     assert any("spread" in each.problem and "variant b" in each.problem for each in varied.warnings)
     market = {"churn_per_year": 0.3, "branches": {"East": {"customers": 4000}, "West": {"customers": 4000}}}
@@ -154,6 +170,6 @@ def test_answer_leads_with_the_side_effect_of_the_option_that_it_recommends():
     assert answer.verdict[0].startswith('Choose "Same mean"')
     assert "also replaces the spread" in answer.verdict[0]
     assert answer.notes[0].startswith('Side effect: "Same mean"')
-    assert describe_verdict(run).endswith("(with a side effect)")
+    assert describe_verdict(run).endswith("with a side effect")
     with use_language("zh"):
         assert "的波动" in build_short_answer(run).notes[0]

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from journeysim.answer.wording.figures import quote_name
 from journeysim.answer.wording.phrases import join_all
-from journeysim.language import _, join_names, join_sentences, translate_lazy
+from journeysim.language import _, join_sentences, translate_lazy
 from journeysim.scenario import Scenario
+from journeysim.scenario.unasked_changes import join_effects
 
 _MAX_NAMED = 3
 
@@ -13,7 +14,7 @@ _MAX_NAMED = 3
 def describe_side_effects(scenario: Scenario, option: str | None) -> str:
     """Return the side effects of an option's own changes as a predicate, or nothing if it has none."""
     effects = (each.effect for each in scenario.unasked_changes if each.option == option)
-    return translate_lazy(join_names(dict.fromkeys(effects)))
+    return translate_lazy(join_effects(dict.fromkeys(effects)))
 
 
 def write_side_effect_note(scenario: Scenario, subject: str | None) -> str:

@@ -14,6 +14,7 @@ from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.language import _, gettext_noop, lazy_format, translate_lazy
 from journeysim.market import Market
 from journeysim.scenario import Option, Scenario
+from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.utils.text_tables import measure_display_width, pad, wrap_text
 
 _HEADINGS = {
@@ -139,6 +140,7 @@ def _list_changes(scenario: Scenario, option: Option) -> list[str]:
             )
         else:
             clauses += phrase_findings([change], terms)
+    clauses += [_("{path}: removed").format(path=path) for path in list_confirmations(written)]
     clauses = clauses or [_("no changes of its own")]
     costs = {_("costs {cost} a year"): option.cost_per_year, _("costs {cost} once"): option.cost_once}
     currency = option.journey.currency
