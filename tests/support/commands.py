@@ -56,7 +56,7 @@ def _passing_on_ctrl_c() -> Iterator[None]:
     """Stop the suite after a real Ctrl-C, which a command would turn into an exit code."""
     pressed = []
 
-    def interrupt(number, _frame):
+    def interrupt(number: int, _frame: object) -> None:
         pressed.append(number)
         raise KeyboardInterrupt
 

@@ -371,7 +371,7 @@ PREREQUISITES = (
 """The prerequisites, of which the first that a setting lacks is reported."""
 
 _PATTERNS = [(tuple(key.split(".")), each) for each in PREREQUISITES for key in each.keys.split()]
-_DEFAULTS = (LEAVE, "fifo", "by_preference", "linear", "none", "", [], {})
+_DEFAULTS: tuple[object, ...] = (LEAVE, "fifo", "by_preference", "linear", "none", "", [], {})
 """Values that ask for nothing, like ``false``, so that nobody expects an effect."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import pairwise
 from statistics import fmean
 from typing import Any, NamedTuple
@@ -14,6 +14,7 @@ from pydantic import BaseModel, ValidationError
 
 from journeysim.errors import InputError, preview_value
 from journeysim.journey import Distribution, Document, Journey, Loc, build_journey, get_step_value, join_path
+from journeysim.journey.calendar.days import parse_weekdays
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.sketch import DEFAULT_CV
 from journeysim.journey.yaml.keys import get_model_fields
@@ -110,13 +111,19 @@ class Replacement:
         elif key == "waiting_conditions" and new and not any(each in new for each in old):
             self.losses += [Loss((*loc, each), None) for each in old]
             self.lines[loc] = [*old, *new]
-        elif key == "count" and "instead_of" in get_entries(old):
+        else:
+            self._compare_entries(loc, old, new)
+
+    def _compare_entries(self, loc: Loc, old: Any, new: Any) -> None:
+        """Compare values that can be mappings, whether of keys, days or times."""
+        is_count = loc[-1:] == ("count",)
+        if is_count and "instead_of" in get_entries(old):
             self._keep(loc, new)  # the loss of the group's shifts stands for that of its recorded roster
         elif isinstance(old, dict) and self.model is Journey and _is_single(new):
             self._flatten(loc, old, new)
         elif get_entries(new).get("every day") == old:  # one day now differs from the others
             self._compare(loc, {"every day": old}, new)
-        elif key == "count" and "file" in get_entries(old) and "file" not in get_entries(new):
+        elif is_count and "file" in get_entries(old) and "file" not in get_entries(new):
             self._keep(loc, new)
             self._drop((*loc, "file"), old["file"])
         elif _is_timetable(new) and get_entries(old) and not any(map(is_time_like, old)):
@@ -139,6 +146,8 @@ class Replacement:
         declared = get_model_fields(owner).get(key) if owner else None
         if old in (None, {}, [], declared and declared.default):
             return
+        if self._is_restated(loc, old):
+            return
         successors = get_entries(self.after.data, *loc[:-1]).keys() & {*_SUCCESSORS.get(key, ())}
         if any(not self.after.is_default((*loc[:-1], each)) for each in successors):
             return
@@ -146,6 +155,15 @@ class Replacement:
             self._drop_shifts(loc, old)
         elif not _is_filled_in(self.before, loc, old):
             self.losses.append(Loss(loc, old))
+
+    def _is_restated(self, loc: Loc, old: Any) -> bool:
+        """Return whether other entries take over an entry's share or days, as mon-sat does mon-fri."""
+        if loc[:-1] in (("segments",), ("needs",)):
+            return bool(get_entries(old).get("share"))
+        if loc in (("hours", "open"), ("hours", "close")):
+            return True
+        covered = {day for key in get_entries(self.after.data, *loc[:-1]) for day in parse_weekdays(key)}
+        return set() < parse_weekdays(str(loc[-1])) <= covered
 
     def _drop_shifts(self, loc: Loc, shifts: dict[str, Any]) -> None:
         group, at_count = str(loc[1]), (*loc[:2], "count")
@@ -261,7 +279,7 @@ class Replacement:
         for number, rule in enumerate(new):
             for route in _split_shares(rule):
                 alike = [each for each in old if route["to"] in _get_targets(each)]
-                earlier = max(alike, key=lambda each: _rate_likeness(each, route), default={})
+                earlier: dict[str, Any] = max(alike, key=partial(_rate_likeness, new=route), default={})
                 path = (*loc, earlier.get("name") or earlier.get("outcome") or route["to"])
                 lost = {key: earlier[key] for key in _ROUTE_DETAILS if key in earlier and key not in route}
                 self.losses += [Loss((*path, key), value) for key, value in lost.items()]

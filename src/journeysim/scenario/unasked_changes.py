@@ -220,7 +220,10 @@ def _find_changed_bookings(
             f"per_day: {slots:.0f}",
             f"arrivals.appointments.every: {rule.every_min:g} min",
         )
-        lines = {tuple(patch.parts): patch.value, ("arrivals", "appointments", "per_day"): round(slots)}
+        lines: dict[Loc, Any] = {
+            tuple(patch.parts): patch.value,
+            ("arrivals", "appointments", "per_day"): round(slots),
+        }
         loss = Loss(("arrivals", "appointments"), None, effect, is_removable=False)
         yield Overreach(patch, [loss], {} if patch.value is REMOVE else lines, hint)
 

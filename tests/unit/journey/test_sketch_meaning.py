@@ -362,7 +362,7 @@ def test_customers_queue_only_where_the_sketch_says_so(wait, low, high):
 @pytest.mark.parametrize(
     ("chart", "change"),
     [
-        ("Ask -->|1 day| Sign -->|6-10 days| Pay", "touchpoints.Sign.next.Pay.after: 4 days"),
+        ("Ask -->|1 day| Sign -->|6-10 days| Pay", "touchpoints.Sign.next.Pay.after: -50%"),
         ("Ask -->|2 days| Pay\nAsk -->|6 days| Pay", "touchpoints.Ask.next.Pay (2).after: 3 days"),
         ("Ask --> Queue --> A[Clerk pays]", "staff.Clerk.count: +1"),
         ("Ask --> A[Wait for the result] --> Pay", "compare_only: true"),

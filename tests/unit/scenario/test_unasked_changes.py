@@ -98,6 +98,7 @@ def test_side_effect_is_reported_with_remedies_that_work(typed, effect, line):
         "staff.tellers.count: '+1'",
         "staff.tellers.count.14:00: 3",
         "staff.kiosks: 3",
+        "arrivals.day_factor: {mon-tue: 1.2}",
         "staff.tellers.count: 0",
         "staff.hosts.count: 2",
         "staff.advisers: {count: {09:00: 2, 14:00: 3}, cost_per_hour: 30}",

@@ -150,10 +150,6 @@ def _build_scenario(fit: CustomerFit, behaviour: Path) -> dict[str, Any]:
         scenario["set"] = (
             {"segments": by_name} if segments else {"segments.customer.margin_per_year": _EXAMPLE_MARGIN}
         )
-        if segments and (
-            replaced := [f"segments.{name}" for name in journey.segments if name not in segments]
-        ):
-            scenario["remove"] = replaced
     churn = {name: round(min(each.annual_churn, 0.9999), 4) for name, each in segments.items()}
     scenario["market"] = {"customers": customers} | ({"churn_per_year": churn} if churn else {})
     for key, value in fit.scenario.items():

@@ -39,7 +39,7 @@ def compute_endings(journey: Journey) -> Endings:
             shares["unserved"] += reached * point.failure_rate
         for route in iter_rule_shares(point, *kind, failed_before=failed):
             sent = reached * (1 - point.failure_rate) * route.share
-            retained = sent * compute_retained_share(route.rule, *kind, journey.country)
+            retained = sent * compute_retained_share(route.rule, kind[0], kind[1], journey.country)
             shares["withdrawn"] += sent - retained
             was_away = route.rule.after is not None or point.without_customer
             if route.target == LEAVE:
