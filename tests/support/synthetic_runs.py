@@ -104,3 +104,8 @@ def make_turning_npv(sign):
     plan = {f"ahead/{month}/worth": (total, month) for month, total in enumerate(ahead[:36], 1)}
     plan |= {"worth_3_years": (ahead[35], 36), "staff_cost_per_year": (sign * 48_000, 0)}
     return {"Today": market, "Plan": market | plan}, int(np.ceil(years[ahead * sign > 0][0]))
+
+
+def shorten_waits(gain, spread=0.001):
+    """Return a gain in the service level with its shorter wait, worth 30 CNY a day for each point."""
+    return {"wait_within_target_fraction": (gain, spread), "wait_mean_min": (-20 * gain, -20 * spread)}

@@ -30,9 +30,9 @@ from journeysim.scenario import (
     compute_run_id,
     drop_display_keys,
 )
-from journeysim.scenario.resolved import DataFileCollector
+from journeysim.scenario.resolved import ANSWER_KEYS, DataFileCollector
 
-_NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", "ask", "baseline", "options"}
+_NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", *ANSWER_KEYS, "baseline", "options"}
 _NOT_SIMULATED = frozenset({"description", "compare_only", "cost_per_year", "cost_once"})
 _PROGRAM_FILES = (".py", ".c", ".h", ".yaml")
 _WRITTEN_OUT = frozenset({"banks", "network", "closed"})

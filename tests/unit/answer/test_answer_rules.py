@@ -221,11 +221,11 @@ def test_no_interval_follows_a_sentence_that_quotes_no_share():
     )
 
 
-def test_interval_that_excludes_zero_does_not_follow_a_change_that_may_be_random():
+def test_useless_options_do_not_hide_a_gain():
     """The change is significant alone, but not after the correction for three options."""
     changes = {"A": {LEVEL: (0.02, 0.024)}, "B": {LEVEL: (0, 0.02)}, "C": {LEVEL: (0, 0.02)}}
     run = make_run(TODAY + "  A: {}\n  B: {}\n  C: {}\n", changes)
     comparison = run.options[1].versus_baseline[LEVEL]
     assert comparison.difference.low > 0
     assert not comparison.real
-    assert "interval" not in index_facts((*decide(run).reasons, *decide(run).options["A"].effects))
+    assert decide(run).option == "A"

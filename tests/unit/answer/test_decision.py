@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 from tests.conftest import ROOT
 from tests.support.answers import explain_choice
-from tests.support.synthetic_runs import make_run
+from tests.support.synthetic_runs import make_run, shorten_waits
 from tools.interface import read_declared_kinds
 
 from journeysim.answer import (
@@ -150,18 +150,17 @@ def test_more_replications_are_advised_only_if_no_assumption_is_named(is_named):
     assert ("replications_for_influence" in [each.kind for each in decision.caveats]) != is_named
 
 
-@pytest.mark.parametrize(("spread", "is_excluded"), [(26, False), (1, True)])
+@pytest.mark.parametrize(("spread", "is_excluded"), [(36, False), (1, True)])
 def test_only_a_clear_loss_of_value_excludes_an_option(spread, is_excluded):
-    """With the larger spread, the loss is significant only without the correction for two options."""
+    """With the larger spread, the loss is not significant."""
     changes = {
         "Today": OUTCOMES,
-        "Cheap": OUTCOMES | {LEVEL: (0.1, 0.001), "value_per_day": (1978, spread), NET: (978, spread)},
-        "Dear": OUTCOMES | {LEVEL: (0.09, 0.001), COST: (230, 0), NET: (770, 0)},
+        "Cheap": OUTCOMES | {**shorten_waits(0.1), "value_per_day": (1978, spread), NET: (978, spread)},
+        "Dear": OUTCOMES | {**shorten_waits(0.09), COST: (230, 0), NET: (770, 0)},
     }
     decision = decide_on(changes, "  Cheap: {}\n  Dear: {}\n")
     assert (decision.options["Cheap"].exclusion is not None) == is_excluded
     assert decision.option == ("Dear" if is_excluded else "Cheap")
-    assert ("further_losses" in list_kinds(decision)) != is_excluded
 
 
 def test_longer_mean_wait_that_may_be_random_excludes_nothing():
@@ -173,7 +172,7 @@ def test_lead_that_may_be_random_does_not_justify_a_higher_cost():
         "Cheap": {VISITS: (0.08, 0.02), COST: (10, 0)},
         "Dear": {VISITS: (0.085, 0.02), COST: (200, 0)},
     }
-    assert decide_on(changes, "  Cheap: {}\n  Dear: {}\n").option == "Cheap"
+    assert decide_on(changes, "  Cheap: {}\n  Dear: {}\n").subject == "Cheap"
 
 
 def test_gain_in_customers_that_may_be_random_chooses_nothing():

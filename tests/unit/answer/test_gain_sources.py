@@ -60,11 +60,12 @@ def get_npv(run):
     return run["Plan"]["npv_3_years"] - run["Today"]["npv_3_years"]
 
 
-def test_parts_add_up_as_measured_and_as_shown():
+def test_parts_add_up_as_measured_and_are_rounded_without_scaling():
     run = simulate(PHARMACY)
     assert sum(run["Plan"][part] for part in NPV_PARTS) == pytest.approx(get_npv(run))
     shown = {row["metric"]: [cell["value"] for cell in row["cells"]] for row in run.recommendation["rows"]}
-    assert sum(shown[name][1] for name in shown if "npv_from" in name) == shown["worth_3_years"][1]
+    for part in NPV_PARTS:
+        assert shown.get(part, [0, 0])[1] == round(run["Plan"][part], -3)
     assert shown["customers_kept"][1] + shown["customers_won"][1] == np.diff(shown["customers_end"])
     assert 0 < run["Plan"]["retained_by_word_of_mouth"] < shown["customers_kept"][1] / 2
     assert "fewer customers give up" in read_verdict(run)

@@ -133,7 +133,9 @@ def test_net_result_is_value_minus_all_costs():
 
 @pytest.mark.slow
 def test_extra_successes_are_not_recommended_at_a_net_loss():
-    assert explain_choice(simulate(build_mortgage_scenario(FEW_DROP), 6)).option == "Few drop out"
+    unpriced = explain_choice(simulate(build_mortgage_scenario(FEW_DROP), 6))
+    assert unpriced.undecided == "Few drop out"
+    assert any(each.endswith(" a case.") for each in unpriced.sentences)
     assert explain_choice(simulate(build_mortgage_scenario(FEW_DROP, 10), 6)).option is None
 
 

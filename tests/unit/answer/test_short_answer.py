@@ -250,13 +250,14 @@ def test_notes_name_only_known_kinds():
     assert {*notes.UNSOUND, *notes.REVERSING, *notes.UNSEEN} <= {*TEMPLATES, *COMPOSERS}
 
 
-def test_keeping_the_baseline_is_never_explained_by_good_news_alone():
+def test_gain_for_one_segment_counts_unless_another_pays_for_it():
     first, second = (f"segment/{name}/wait_mean_min" for name in ("firms", "families"))
-    for rise, reason in ((0.3, '"families" rises from 3.0 to 3.3'), (0, "the overall gain is small")):
+    for rise, verdict in (
+        (0.3, '"Plan" is a trade-off.*"families" rises from 3.0 to 3.3'),
+        (0, 'Choose.*"firms"'),
+    ):
         changes = {"Today": {first: (3, 0), second: (3, 0)}, "Plan": {first: (1, 0), second: (3 + rise, 0)}}
-        assert re.match(
-            f"Keep .*, but .*{reason}", read_verdict(make_run("  Today: {}\n  Plan: {}\n", changes))
-        )
+        assert re.match(verdict, read_verdict(make_run("  Today: {}\n  Plan: {}\n", changes)))
 
 
 def test_cases_that_leave_with_their_customers_do_not_hide_the_npv():

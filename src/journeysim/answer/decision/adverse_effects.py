@@ -80,7 +80,7 @@ def _find_price_rises(card: Scorecard, option: OptionResult) -> list[Finding]:
 def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
     results = card.get_unadjusted_result(option), card.get_unadjusted_result(card.baseline)
     change = results[0].versus_baseline.get(_TURNED_AWAY)
-    if change is None or not change.real:
+    if change is None or not card.is_clear(change):
         return []
     after, before = (
         each.metrics[_TURNED_AWAY].mean * each.metrics["visits_per_day"].mean for each in results

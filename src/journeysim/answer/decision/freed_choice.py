@@ -10,7 +10,7 @@ from journeysim.answer.decision.assessment import (
     find_freed_effects,
 )
 from journeysim.answer.decision.records import Choice, Finding, Verdict
-from journeysim.answer.decision.staff_time import FreedTime, compute_annual_cost, find_freed_time
+from journeysim.answer.decision.staff_time import FreedTime, find_freed_time
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES
@@ -24,7 +24,7 @@ def choose_by_freed_time(card: Scorecard, options: Options) -> Choice | None:
     """Choose the option that frees the most, if it harms nothing and costs less than the time is worth."""
 
     def is_worthwhile(option: OptionResult, freed: FreedTime) -> bool:
-        cost = compute_annual_cost(card, option)
+        cost = card.compute_yearly_cost(option)
         if (
             card.uses_npv
             and freed.value
@@ -76,6 +76,6 @@ def _find_best(
     ]
     return max(
         freeing,
-        key=lambda pair: ((pair[1].value or 0.0) - compute_annual_cost(card, pair[0]), pair[1].hours),
+        key=lambda pair: ((pair[1].value or 0.0) - card.compute_yearly_cost(pair[0]), pair[1].hours),
         default=None,
     )

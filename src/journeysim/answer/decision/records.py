@@ -53,6 +53,10 @@ class EnteredMoney(float):
     """An amount of money that the user entered, which is shown in full and without its sign."""
 
 
+class UnitPrice(float):
+    """An amount of money for one hour or case, which is shown with three significant digits."""
+
+
 class Key(str):  # noqa: SLOT000
     """The name of a segment, touchpoint or staff group in the map."""
 
@@ -91,7 +95,7 @@ class Verdict(StrEnum):
     CHOOSE = auto()  # an option is better than the baseline
     KEEP = auto()  # no option is clearly better than the baseline
     UNDECIDED = auto()  # an option may be better, but the run does not show it
-    TRADE_OFF = auto()  # the best option is clearly better in one respect and clearly worse in another
+    TRADE_OFF = auto()  # the best option has a clear gain, but also a harm or a cost that it does not cover
     TOO_FEW = auto()  # there are too few replications to tell
     NO_CHOICE = auto()  # there are no options, or none that can be ranked against the baseline
 

@@ -7,11 +7,15 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from journeysim.answer.decision.assessment import find_effects
+from journeysim.answer.decision.branch_choice import choose_for_branch
+from journeysim.answer.decision.market_choice import list_promising_options
 from journeysim.answer.decision.records import Choice, Finding, Verdict
+from journeysim.answer.decision.score_rule import iter_undominated
 from journeysim.answer.estimates.asked_rows import find_rows
+from journeysim.answer.estimates.net_benefit import compute_hour_price, get_merits
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.rows import Row
-from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.answer.estimates.scorecard import MIN_COST_SHARE, Exclusion, Scorecard
 from journeysim.metric_table import METRICS
 from journeysim.scenario.questions import Question, read_questions
 from journeysim.statistics import estimate_mean, paired_difference
@@ -96,7 +100,42 @@ def rank_standings(card: Scorecard) -> list[Standing]:
         price = each.is_unpriced, cost, _count_extra_hours(card, option), option is not card.baseline
         return not each.is_eligible, not each.is_met, *(price * each.is_met), abs(each.worst.margin)
 
-    return sorted(standings, key=get_order) if any(each.is_eligible for each in standings) else []
+    if not any(each.is_eligible for each in standings):
+        return []
+    standings.sort(key=get_order)
+    tied = [
+        each.option
+        for each in standings
+        if each.is_eligible and each.is_met and _costs_the_same(card, each, standings[0])
+    ]
+    if tied[1:]:
+        best = _break_tie(card, tied)
+        standings.sort(key=lambda each: each.option.name != best)
+    return standings
+
+
+def _costs_the_same(card: Scorecard, first: Standing, second: Standing) -> bool:
+    """Return whether two options cost the same, or differ only by a little overtime."""
+    one, other = (
+        (each.is_unpriced, card.compute_entered_cost(each.option), _count_extra_hours(card, each.option))
+        for each in (first, second)
+    )
+    gap = abs(card.compute_full_cost(first.option) - card.compute_full_cost(second.option))
+    is_equal = card.has_any_cost and not gap and first.is_unpriced == second.is_unpriced
+    return is_equal or (one == other and gap <= MIN_COST_SHARE * card.compute_total_cost(card.baseline))
+
+
+def _break_tie(card: Scorecard, tied: Sequence[OptionResult]) -> str:
+    """Return the ordinary verdict's choice among some options, or else the baseline or the highest score."""
+    others, price = [each for each in card.ranked_options if each in tied], compute_hour_price(card)
+    if card.has_market:
+        paying = [each for each in list_promising_options(card) if each in tied]
+        best = max(paying or others, key=card.get_mean_gain).name
+        chosen = best if paying else None
+    else:
+        best = next(iter_undominated([get_merits(card, each) for each in others], price), others[0]).name
+        chosen = choose_for_branch(card, others).option
+    return chosen or (card.baseline.name if card.baseline in tied else best)
 
 
 def find_neighbours(standings: Sequence[Standing]) -> list[Standing]:
@@ -132,7 +171,9 @@ def _is_eligible(card: Scorecard, option: OptionResult, attempts: Sequence[Attem
     if option is card.baseline:
         return True
     sets_service = any(each.row.figure.link == "waiting" and not each.question.name for each in attempts)
-    is_harmful = card.turns_customers_away(option) or card.adds_overload(option)
+    is_harmful = (
+        card.turns_customers_away(option) or card.adds_overload(option) or card.shuts_more_out(option)
+    )
     serves_too_few = card.saves_by_serving_fewer(option) and not sets_service
     return option in card.ranked_options and not (is_harmful or serves_too_few)
 

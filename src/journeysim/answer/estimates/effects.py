@@ -6,12 +6,13 @@ A `MetricEffect` decides once whether a difference counts and how its numbers ar
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
+from operator import attrgetter
 from typing import Literal
 
-from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.results import Comparison, MetricKey, OptionResult
 from journeysim.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
@@ -110,13 +111,18 @@ class MetricEffect:
 
 
 def compare_options(
-    key: MetricKey, baseline: OptionResult, others: Sequence[OptionResult]
+    key: MetricKey,
+    baseline: OptionResult,
+    others: Sequence[OptionResult],
+    is_clear: Callable[[Comparison], bool] = attrgetter("real"),
 ) -> dict[str, MetricEffect]:
     """Return the effect of every option on one metric, by option name.
 
     The baseline's own effect has size `EffectSize.SAME`.
     """
-    effects = {option.name: _measure_effect(key, baseline, option) for option in (baseline, *others)}
+    effects = {
+        option.name: _measure_effect(key, baseline, option, is_clear) for option in (baseline, *others)
+    }
     changes = [
         abs(effect.gain) * effect.display.factor for effect in effects.values() if effect.is_significant
     ]
@@ -133,7 +139,9 @@ def compare_options(
     }
 
 
-def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult) -> MetricEffect:
+def _measure_effect(
+    key: MetricKey, baseline: OptionResult, option: OptionResult, is_clear: Callable[[Comparison], bool]
+) -> MetricEffect:
     before, after = (
         each.estimates[key].mean if key in each.estimates else math.nan for each in (baseline, option)
     )
@@ -141,7 +149,7 @@ def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult
     comparison = option.comparisons.get(key)
     if comparison is None:
         return effect
-    size = classify_effect_size(abs(effect.gain) / effect.threshold, is_significant=comparison.real)
+    size = classify_effect_size(abs(effect.gain) / effect.threshold, is_significant=is_clear(comparison))
     return replace(effect, low=comparison.difference.low, high=comparison.difference.high, size=size)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
 from typing import NamedTuple
 
 import numpy as np
@@ -71,28 +70,14 @@ def find_main_sources(card: Scorecard, option: OptionResult) -> dict[str, float]
 
 
 def split_npv(card: Scorecard, option: OptionResult) -> dict[str, float]:
-    """Return the parts of an NPV that are not 0, rounded so that they add up to the rounded NPV."""
+    """Return the parts of an NPV that are not 0, each rounded to the same step."""
     if not (parts := _list_sources(card, option)):
         return {}
     parts[FROM_COSTS] = _get_gain(card, option, NPV) - sum(parts.values())
     spread = card.get_gain_distribution(option).spread
-    total, largest = spread.round_to_precision().mean, max(1.0, *map(abs, parts.values()))
+    largest = max(1.0, *map(abs, parts.values()))
     step = 10 ** min(-spread.choose_digits(spread.mean), max(math.floor(math.log10(largest)) - 1, 0))
-    # The uncertain parts share the rounding of the total, so that a known cost stays recognisable.
-    gap, weights = total - spread.mean, {name: abs(amount) for name, amount in parts.items()}
-    if abs(gap) < (sum(weights.values()) - weights[FROM_COSTS]) / 4:
-        weights[FROM_COSTS] = 0.0
-    rate = gap / (sum(weights.values()) or 1.0)
-    return _round_to_total({name: parts[name] + rate * weights[name] for name in parts}, total, step)
-
-
-def _round_to_total(parts: Mapping[str, float], total: float, step: float) -> dict[str, float]:
-    """Round amounts to multiples of a step that add up to a total, by the largest remainder."""
-    counts = {name: math.floor(amount / step) for name, amount in parts.items()}
-    by_remainder = sorted(parts, key=lambda name: counts[name] - parts[name] / step)
-    for name in by_remainder[: round(total / step) - sum(counts.values())]:
-        counts[name] += 1
-    return {name: count * step for name, count in counts.items() if count}
+    return {name: count * step for name, amount in parts.items() if (count := round(amount / step))}
 
 
 def find_turning_year(card: Scorecard, option: OptionResult, *, is_clear: bool = True) -> int | None:

@@ -225,7 +225,7 @@ def _find_clear(
             *judge_differences([paired_difference(samples[each.name], usual) for each in card.others])
         ]
     for option, comparison in zip(card.others, comparisons, strict=True):
-        if comparison is None or comparison.real or not comparison.difference.n:
+        if comparison is None or card.is_clear(comparison) or not comparison.difference.n:
             yield option
 
 

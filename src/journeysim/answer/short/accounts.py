@@ -14,18 +14,16 @@ from journeysim.answer.estimates.scorecard import COMPLAINT_COST, Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.scenario import is_baseline_in_grid
 
-_MIN_COST_SHARE = 0.01
-"""Unless a price causes it, a change in the running costs below this share is a few minutes of overtime."""
-
 
 @dataclass(frozen=True)
 class Account:
-    """The money of one option. Amounts that may be random variation are 0."""
+    """The money of one option."""
 
     running_cost: float  # a year; negative for a saving
     one_off_cost: float
     is_cost_missing: bool  # whether it is a proposal on which the user has put no price
-    income: float  # the change in the value of outcomes, a year
+    income: float  # the clear change in the value of outcomes, a year
+    unclear_income: float  # its estimate, if that may be chance
     freed: FreedTime | None
     npv: Spread | None
     turning_year: int | None  # the later year in which the NPV would change its sign
@@ -34,7 +32,7 @@ class Account:
     @property
     def net_gain(self) -> float:
         """The income minus the running cost, a year."""
-        return round_amount(self.income - self.running_cost)
+        return round_amount(self.income + self.unclear_income - self.running_cost)
 
 
 def round_amount(amount: float, width: float = 0.0) -> float:
@@ -45,11 +43,8 @@ def round_amount(amount: float, width: float = 0.0) -> float:
 
 def build_account(card: Scorecard, option: OptionResult) -> Account:
     """Return the costs and gains of an option."""
-    cost = card.compute_extra_cost(option)
+    cost = card.compute_running_cost(option)
     is_entered = card.is_cost_entered(option) or card.changes_cost_per_complaint(option)
-    if not is_entered and abs(cost) < _MIN_COST_SHARE * card.compute_total_cost(card.baseline):
-        cost = 0.0
-    cost *= card.periods_per_year
     if card.changes_cost_per_complaint(option):
         cost -= card.get_effect(option, COMPLAINT_COST).gain
     npv, month = None, option.break_even_month
@@ -61,7 +56,7 @@ def build_account(card: Scorecard, option: OptionResult) -> Account:
         card.compute_one_off_cost(option),
         option in card.proposals
         and not (is_entered or cost or is_baseline_in_grid(card.run.scenario, option.name)),
-        _compute_income(card, option),
+        *_compute_income(card, option),
         find_freed_time(card, option),
         npv,
         find_turning_year(card, option),
@@ -69,12 +64,16 @@ def build_account(card: Scorecard, option: OptionResult) -> Account:
     )
 
 
-def _compute_income(card: Scorecard, option: OptionResult) -> float:
+def _compute_income(card: Scorecard, option: OptionResult) -> tuple[float, float]:
+    """Return the yearly change in the value of outcomes as (clear, 0) or (0, unclear)."""
     value, days = (
         card.get_effect(option, OUTCOME_VALUE),
         count_open_days_per_year(card.run.scenario.baseline_option),
     )
     if math.isnan(value.before) and not math.isnan(value.after):  # only the option has outcomes
         estimate = option.metrics[OUTCOME_VALUE]
-        return round_amount(value.after * days, (estimate.high - estimate.low) * days)
-    return round_amount(value.gain * days, (value.high - value.low) * days) if value.is_significant else 0.0
+        return round_amount(value.after * days, (estimate.high - estimate.low) * days), 0.0
+    amount = round_amount(value.gain * days, (value.high - value.low) * days)
+    if value.is_significant or (amount and card.get_comparison(option, OUTCOME_VALUE).real):
+        return amount, 0.0
+    return 0.0, amount or float(f"{value.gain * days:.1g}")

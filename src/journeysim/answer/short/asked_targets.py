@@ -52,6 +52,8 @@ def _choose_opening(ranking: Ranking, best: Standing) -> str:
         return _("Keep {option}, which meets the target: {levels}")
     if best.is_unpriced:
         return _("Choose {option}, which meets the target but has no cost entered: {levels}")
+    if not ranking.card.has_any_cost:
+        return _("Choose {option}, which meets the target with the fewest staff hours: {levels}")
     return _("Choose {option}, the cheapest option that meets the target: {levels}")
 
 

@@ -24,6 +24,7 @@ from journeysim.market.projection.metrics import NPV_PARTS
 from journeysim.metric_table import FIGURES
 
 NPV_RANGE, PAYBACK_YEAR, BEHIND_YEAR = "npv_range", "pays_back_in_year", "falls_behind_in_year"
+_WITH_INCOME = ("extra_value_per_year", "net_gain_per_year")
 
 
 def build_money_rows(ranking: Ranking) -> Iterator[AnswerRow]:
@@ -37,7 +38,9 @@ def build_money_rows(ranking: Ranking) -> Iterator[AnswerRow]:
         return
     shown = [ranking.accounts[option.name] for option in ranking.options]
     yield from _build_cost_rows(ranking)
-    if not card.uses_npv and any(each.income and each.running_cost for each in shown):
+    if not card.uses_npv and any(
+        (each.income or each.unclear_income) and each.running_cost for each in shown
+    ):
         labels = _("net gain{unit} a year"), _("net loss{unit} a year"), _("loses {amount}")
         yield from _build_amount_row(ranking, "net_gain_per_year", lambda each: each.net_gain, labels)
     if card.uses_npv:
@@ -65,7 +68,9 @@ def _build_cost_rows(ranking: Ranking) -> Iterator[AnswerRow]:
     labels = _("one-off cost{unit}"), _("one-off saving{unit}"), _("saves {amount}")
     yield from _build_amount_row(ranking, "one_off_cost", lambda each: each.one_off_cost, labels)
     labels = _("outcome value gained{unit} a year"), _("outcome value lost{unit} a year"), _("loses {amount}")
-    yield from _build_amount_row(ranking, "extra_value_per_year", lambda each: each.income, labels)
+    yield from _build_amount_row(
+        ranking, "extra_value_per_year", lambda each: each.income + each.unclear_income, labels
+    )
 
 
 def _build_amount_row(
@@ -85,6 +90,8 @@ def _build_amount_row(
     for name, amount in amounts.items():
         template = labels[2] if amount < 0 and not is_reversed else "{amount}"
         cells[name] = Cell(template.format(amount=format_amount(amount)), amount)
+        if metric in _WITH_INCOME and ranking.accounts[name].unclear_income:
+            cells[name] = Cell(cells[name].text + UNCERTAIN_MARK, amount, "uncertain")
     return _build_money_row(ranking, metric, labels[is_reversed], cells)
 
 
@@ -121,7 +128,7 @@ def _build_part_rows(ranking: Ranking) -> Iterator[AnswerRow]:
             name: Cell(format_amount(amount, is_signed=True), amount) for name, amount in amounts.items()
         }
         label = "  " + LocalisedText(FIGURES[part].row or {})[get_language()]
-        if cells:  # even for an option without a column, whose parts must add up under --details
+        if cells:  # even for an option without a column, whose parts appear under --details
             yield replace(_complete_row(ranking, part, label, cells), spare=1)
 
 

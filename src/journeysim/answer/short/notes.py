@@ -47,7 +47,10 @@ UNSOUND = (
     "map_limitation", "few_recorded_days", "few_replications", "churn_too_low",
 )  # fmt: skip
 """The kinds of finding by which the comparison may not mean what the user thinks."""
+PRICES = ("unpriced_gains", "hour_price", "no_costs_at_all")
+"""Those on the prices on which the choice rests."""
 REVERSING = (
+    "lost_business_unpriced",
     "break_even", "pays_by_word_of_mouth", "passed_over", "free_alternatives", "close_alternatives",
     "service_may_fall", "more_replications", "more_assumptions", "hour_must_be_worth", "no_cost_entered",
     "service_time_not_felt", "pilot_machines", "no_effect_of_waits", "ratio_imprecise", "ratio_confounded",
@@ -98,7 +101,14 @@ def write_notes(ranking: Ranking, table: Sequence[AnswerRow], reader: OutputMedi
 
     unsound = [*_describe_mix(ranking), *phrase(UNSOUND)]
     harms = _describe_worse_off(ranking, {row.key for row in table if not row.spare})
-    notes = (*unsound[:1], *harms, *unsound[1:], *_describe_own_inputs(ranking), *phrase(REVERSING + UNSEEN))
+    notes = (
+        *unsound[:1],
+        *harms,
+        *phrase(PRICES),
+        *unsound[1:],
+        *_describe_own_inputs(ranking),
+        *phrase(REVERSING + UNSEEN),
+    )
     return tuple(notes[:MAX_NOTES])
 
 
@@ -156,6 +166,8 @@ def _quote_names(finding: Finding) -> Finding:
     def quote(fact: object, key: str) -> object:
         if isinstance(fact, tuple) and type(fact) is tuple:
             return tuple(quote(each, key) for each in fact)
+        if isinstance(fact, Finding) and key in ("switches", "offers"):
+            return _quote_names(fact)
         if isinstance(fact, BreakEven):
             return replace(fact, option=quote_name(fact.option))
         if isinstance(fact, Key):

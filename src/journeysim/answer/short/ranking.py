@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import operator
 import statistics
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 
@@ -12,6 +12,7 @@ from journeysim.answer.decision.records import Decision, Verdict
 from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
+    BACKLOG_GROWTH,
     BAD_STORIES,
     BY_WORD_OF_MOUTH,
     CLOSED_IN_TIME,
@@ -21,6 +22,7 @@ from journeysim.answer.estimates.comparison import (
     DAYS_TO_SUCCESS,
     GOOD_STORIES,
     RETENTION,
+    SERVED,
     SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
@@ -28,8 +30,9 @@ from journeysim.answer.estimates.comparison import (
     UNSERVED,
     WON_BY_WORD_OF_MOUTH,
 )
-from journeysim.answer.estimates.effects import MEAN_WAIT, compute_noticeable_wait_rise
+from journeysim.answer.estimates.effects import MEAN_WAIT, MetricEffect, compute_noticeable_wait_rise
 from journeysim.answer.estimates.gain_sources import FROM_SERVED, find_main_sources
+from journeysim.answer.estimates.net_benefit import TIME_PER_VISIT, get_merits
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.rows import Row, changes_priority, has_figures, read_row, read_rows
 from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
@@ -74,6 +77,8 @@ class Ranking:
         self.result = next(iter(self.options), card.baseline)
         self.subject = self.result.name
         self.rows = read_rows(card, self.options)
+        is_scored = not card.has_market and decision.verdict in (Verdict.CHOOSE, Verdict.TRADE_OFF)
+        self.merits = get_merits(card, self.result) if is_scored and self.options else None
         self.accounts = {option.name: build_account(card, option) for option in card.others}
         self.ranked = self._rank_changes() if self.options else self._rank_weak_spots()
 
@@ -166,7 +171,7 @@ class Ranking:
         ):
             metric = MEAN_WAIT  # the only row that counts those who are spared a queue
         serves_fewer = card.saves_by_serving_fewer(self.result) or card.turns_customers_away(self.result)
-        if serves_fewer and self.result in card.proposals:
+        if (serves_fewer or card.shuts_more_out(self.result)) and self.result in card.proposals:
             metric = UNSERVED
         elif card.exclusions.get(self.subject) is Exclusion.LOSES_SUCCESSES:
             metric = card.find_success_losses(self.result)[0].key.metric
@@ -178,12 +183,29 @@ class Ranking:
     @cached_property
     def quoted(self) -> list[Row]:
         """The rows for the verdict: a cause, and then a large drawback or else a consequence."""
-        if (cause := self._find_cause()) is None:
+        cause = self._find_cause()
+        if self.merits:  # a gain leads, and a harm is stated
+            gain, harm = map(self._find_row, (self.merits.gains, self.merits.harms))
+            is_shown = self.decision.metric not in (SERVED, TIME_PER_VISIT)
+            cause = cause if cause and is_shown and cause.judge(self.subject) > 0 else gain or cause
+            if harm:
+                return [cause, harm] if cause and cause.judge(self.subject) > 0 else [harm]
+        if cause is None:
             return []
         subject, sign = self.subject, cause.judge(self.subject)
         opposite = [row for row in self.judged if row.judge(subject) != sign and self._offsets(row, cause)]
         agreeing = [row for row in self._list_consequences(cause) if row.judge(subject) == sign]
         return [cause, *(opposite or agreeing)[:1]]
+
+    def _find_row(self, effects: Sequence[MetricEffect]) -> Row | None:
+        """Return the first row that visibly shows one of some effects."""
+        for effect in effects:
+            for metric in (UNSERVED, SERVED) if effect.key.metric == SERVED else (effect.key.metric,):
+                key = effect.key._replace(metric=metric)
+                row = self.rows.get(key) or read_row(self.card, key)
+                if row.judge(self.subject) * effect.gain > 0 and metric != BACKLOG_GROWTH:
+                    return row
+        return None
 
     def _list_consequences(self, cause: Row) -> list[Row]:
         """Return the rows that can follow a cause without repeating it, beginning with the chain's end."""

@@ -5,11 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from journeysim.answer.decision.records import Verdict
+from journeysim.answer.estimates.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.estimates.comparison import (
     BY_WORD_OF_MOUTH,
     CUSTOMERS,
 )
+from journeysim.answer.estimates.net_benefit import compute_hour_price, get_merits
+from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Exclusion
+from journeysim.answer.estimates.workloads import STAFF_MINUTES
 from journeysim.answer.short.causes import draft_causes
 from journeysim.answer.short.cells import name_row
 from journeysim.answer.short.clauses import (
@@ -99,9 +103,7 @@ def _draft_comparison(ranking: Ranking) -> Iterator[tuple[str, str]]:
                 finish_sentence(second),
             )
         else:
-            is_best = (
-                is_kept and len(card.ranked_options) > 1 and ranking.subject in ranking.decision.described
-            )
+            is_best = is_kept and _is_best_alternative(ranking)
             best = {"option": _("the best alternative, {option},").format(**names)} if is_best else {}
             first = _(_OPENINGS[verdict][0]).format(
                 does=does or _("makes no clear difference"), **names | best
@@ -116,6 +118,20 @@ def _draft_comparison(ranking: Ranking) -> Iterator[tuple[str, str]]:
                     changes or _describe_unsure_change(ranking) or (does and _describe_no_change(ranking))
                 ),
             )
+
+
+def _is_best_alternative(ranking: Ranking) -> bool:
+    """Return whether the subject leads several ranked options in the NPV, or else in score and in money."""
+    card, options = ranking.card, ranking.card.ranked_options
+    if len(options) < 2 or ranking.subject not in ranking.decision.described:
+        return False
+    if card.has_market:
+        return max(options, key=card.get_mean_gain) is ranking.result
+
+    def find_leader(price: float) -> OptionResult:
+        return max(options, key=lambda each: get_merits(card, each).score(price).difference)
+
+    return find_leader(compute_hour_price(card)) is ranking.result is find_leader(0.0)
 
 
 def _describe_unsure_change(ranking: Ranking) -> str:
@@ -156,6 +172,13 @@ def _leads_with_changes(ranking: Ranking, effects: Sequence[Clause], results: Se
     verdict, is_good = ranking.decision.verdict, effects[0].sign > 0
     if verdict in (Verdict.KEEP, Verdict.UNDECIDED):
         return not is_good and (not ranking.months or any(each.sign > 0 for each in results))
+    if ranking.merits and verdict is not Verdict.NO_CHOICE:  # the largest gain comes first
+        time = compute_hour_price(ranking.card) * ranking.merits.mean_hours
+        is_money = -ranking.merits.cost > max(time, 0) or ranking.decision.metric in (
+            DAILY_NET_VALUE,
+            STAFF_MINUTES,
+        )
+        return is_good and not (is_money and results[0].sign > 0)
     if ranking.months or ranking.accounts[ranking.subject].income:
         return False
     return is_good or verdict is Verdict.NO_CHOICE or effects[-1].sign > 0
@@ -165,6 +188,13 @@ def _draft_changes(ranking: Ranking) -> Iterator[list[Clause]]:
     """Yield the quoted rows as clauses, at first with the sources of a market's gain."""
     subject, rows = ranking.subject, ranking.quoted
     clauses = [Clause(row.judge(subject), describe_change(ranking, row)) for row in rows]
+    if ranking.decision.verdict is Verdict.TRADE_OFF:
+        clauses.sort(key=lambda clause: -clause.sign)
+    if (
+        any(each.kind == "small_npv" for each in ranking.decision.reasons)
+        and ranking.card.get_mean_gain(ranking.result) > 0
+    ):
+        yield [Clause(-1, _(_REASONS_TO_KEEP[Verdict.KEEP]))]
     if overload := describe_overload(ranking):
         clauses = [overload, *clauses[:1]]
     else:
@@ -173,7 +203,9 @@ def _draft_changes(ranking: Ranking) -> Iterator[list[Clause]]:
     is_kept = ranking.decision.verdict in _REASONS_TO_KEEP and not ranking.months
     if is_kept and clauses and min(clauses).sign > 0 and not ranking.card.list_gains(ranking.result):
         yield [clauses[0], Clause(-1, _(_REASONS_TO_KEEP[ranking.decision.verdict]))]
-    yield from (clauses, clauses[:1])
+    yield clauses
+    if not (ranking.merits and ranking.merits.harms):  # a harm outlasts the sentence on money
+        yield clauses[:1]
 
 
 def _describe_bottom_line(ranking: Ranking) -> list[Clause]:
@@ -190,7 +222,7 @@ def _describe_bottom_line(ranking: Ranking) -> list[Clause]:
         text = template.format(hours=f"{account.freed.hours:,.0f}", team=quote_name(format_need(first)))
         money.append(Clause(1, text))
     # The good news comes first, so that the sentence turns only once.
-    return sorted([*customers, *money], key=lambda clause: clause.sign < 0)
+    return sorted([*customers, *money], key=lambda clause: clause.sign <= 0)
 
 
 def _describe_customers(ranking: Ranking) -> Iterator[Clause]:
@@ -237,7 +269,7 @@ def _describe_npv(ranking: Ranking) -> Iterator[Clause]:
 def describe_costs(ranking: Ranking) -> Iterator[Clause]:
     """Yield what the subject costs or earns, as predicates."""
     account = ranking.accounts[ranking.subject]
-    if net := account.net_gain:
+    if net := account.net_gain if account.income else -account.running_cost:
         if account.income:
             template = (
                 _("earns {amount} more a year") if net > 0 else _("makes a net loss of {amount} a year")
@@ -248,5 +280,7 @@ def describe_costs(ranking: Ranking) -> Iterator[Clause]:
     if once := account.one_off_cost:
         template = _("costs {amount} once") if once > 0 else _("saves {amount} once")
         yield Clause(-once, template.format(amount=format_sum(ranking, once)))
+    if account.unclear_income > ranking.card.compute_yearly_cost(ranking.result) > 0:
+        yield Clause(0, _("may earn more than that"))
     if not (net or once or account.is_cost_missing) and ranking.decision.verdict is Verdict.CHOOSE:
         yield Clause(1, _("costs nothing extra"))

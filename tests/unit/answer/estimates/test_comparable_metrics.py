@@ -144,7 +144,7 @@ def test_customers_moved_out_of_the_queue_count_as_served_immediately():
     advice = explain_choice(moved)
     assert advice.option == "App"
     change = f"rises from {today.metrics[SERVICE_LEVEL].mean:.0%} to {app.metrics[SERVICE_LEVEL].mean:.0%}"
-    assert f"): the share of customers served within 10 min {change}" in advice.sentences[0]
+    assert f"the share of customers served within 10 min {change}" in advice.sentences[0]
     assert "customers who do not need to queue count as served immediately" in describe_basis(moved, "App")
 
 

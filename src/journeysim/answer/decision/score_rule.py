@@ -1,0 +1,81 @@
+"""The rule that chooses by the yearly net benefit. It sees only the options' merits and one price."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from journeysim.answer.estimates.net_benefit import Merits, estimate, is_clearly_positive
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.scorecard import get_importance_key
+from journeysim.statistics import SIGNIFICANCE_LEVEL
+
+_CLEAR_SAVING = 0.2
+"""The share of its cost that a rival with the same figures must save in order to dominate an option."""
+_PRICE_HALVINGS = 12
+
+
+def pick_winner(options: Sequence[Merits], price: float) -> Merits | None:
+    """Return the undominated option with the highest score among those that pay or cure an overload."""
+    allowed = [each for each in options if not each.is_ruled_out]
+    paying = [each for each in allowed if each.cures_overload] or [
+        each for each in allowed if _pays(each, price)
+    ]
+    return next(iter_undominated(paying, price), None)
+
+
+def iter_undominated(options: Sequence[Merits], price: float) -> Iterator[Merits]:
+    """Yield the options that no other dominates, beginning with the highest score."""
+    ranked = sorted(options, key=lambda each: _rank(each, price))
+    return (each for each in ranked if not any(_dominates(other, each) for other in ranked))
+
+
+def _pays(option: Merits, price: float) -> bool:
+    score = option.score(price)
+    if option.gains and not option.harms:
+        return option.cost <= 0 or score.difference >= 0
+    if not (price or option.cost or option.value.values.any()):  # nothing has a price, so time is the score
+        return bool(option.gains) and is_clearly_positive(option.hours)
+    has_reason = option.gains or option.earns or (option.cost < 0 and not option.is_risky)
+    return bool(has_reason) and score.difference > 0 and score.p < SIGNIFICANCE_LEVEL
+
+
+def _rank(option: Merits, price: float) -> tuple[float, ...]:
+    """Sort by the score, or by its lower bound for an option that harms, and then by the largest gain."""
+    score = option.score(price)
+    largest = min(map(get_importance_key, option.gains), default=(float("inf"), 0.0))
+    return -round(score.low if option.harms else score.difference, 2), *largest, -option.mean_hours
+
+
+def leads_clearly(option: Merits, other: Merits, key: MetricKey) -> bool:
+    """Return whether an option is significantly better than another on a figure, by enough to matter."""
+    lead, is_clear = _measure_lead(option, other, key)
+    return lead >= 1 and is_clear
+
+
+def _measure_lead(option: Merits, other: Merits, key: MetricKey) -> tuple[float, bool]:
+    """Return by how many thresholds an option leads another on a figure, and whether that is clear."""
+    zero = option.hours - option.hours
+    lead = estimate(option.leads.get(key, zero) - other.leads.get(key, zero))
+    return lead.difference, lead.p < SIGNIFICANCE_LEVEL
+
+
+def _dominates(option: Merits, other: Merits) -> bool:
+    """Return whether an option is as good and as cheap as another, and clearly better or cheaper."""
+    saving = other.cost - option.cost
+    if option is other or saving < 0 or (option.harms and not other.harms):
+        return False
+    leads = [_measure_lead(option, other, key) for key in {*option.leads, *other.leads}]
+    is_worse = any(lead <= (-0.1 if is_clear else -0.5) for lead, is_clear in leads)
+    is_better = any(lead >= 1 and is_clear for lead, is_clear in leads)
+    return not is_worse and (is_better or saving > _CLEAR_SAVING * abs(other.cost))
+
+
+def find_switch(choose: Callable[[float], str], price: float, limit: float) -> tuple[float, str] | None:
+    """Return the price on the way to a limit at which a choice changes, and the new choice."""
+    chosen = choose(price)
+    if choose(limit) == chosen:
+        return None
+    for _ in range(_PRICE_HALVINGS):
+        middle = (price + limit) / 2
+        price, limit = (middle, limit) if choose(middle) == chosen else (price, middle)
+    return limit, choose(limit)
