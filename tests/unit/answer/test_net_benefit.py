@@ -38,7 +38,7 @@ def simulate(journey, options):
     [
         ({"touchpoints.form.service_time": "-40%"}, 4),
         ({"touchpoints.form.next": {"desk": 0, "kiosk": 1}}, 3),
-        ({"touchpoints.desk.service_time": "-50%"}, 0),
+        ({"touchpoints.desk.service_time": "-50%"}, 4),
         ({"hours.mon-fri": "09:00-13:00"}, -30 * 0.5 * 0.2),  # a fifth of those who find it closed stay away
     ],
 )
@@ -50,6 +50,11 @@ def test_minutes_saved_for_each_case(change, minutes):
     )
     assert compute_hour_price(card) == pytest.approx((9 * 20 + 3 * 40) / 12 / 2)
     check_short_answer(run)
+
+
+def test_longer_form_is_stated_as_a_harm():
+    changes = {"touchpoints.form.service_time": "+150%", "touchpoints.desk.service_time": "-50%"}
+    assert "time per visit rises from 18.0 to 29.0 min" in read_verdict(simulate(IDLE, {"Form": changes}))
 
 
 def test_without_costs_the_largest_improvement_wins_and_nothing_is_cheapest():

@@ -11,7 +11,7 @@ from journeysim.statistics import SIGNIFICANCE_LEVEL
 
 _CLEAR_SAVING = 0.2
 """The share of its cost that a rival with the same figures must save in order to dominate an option."""
-_PRICE_HALVINGS = 12
+_PRICE_HALVINGS = 16
 
 
 def pick_winner(options: Sequence[Merits], price: float) -> Merits | None:

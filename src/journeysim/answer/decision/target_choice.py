@@ -15,7 +15,7 @@ from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.net_benefit import compute_hour_price, get_merits
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.rows import Row
-from journeysim.answer.estimates.scorecard import MIN_COST_SHARE, Exclusion, Scorecard
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.metric_table import METRICS
 from journeysim.scenario.questions import Question, read_questions
 from journeysim.statistics import estimate_mean, paired_difference
@@ -115,14 +115,17 @@ def rank_standings(card: Scorecard) -> list[Standing]:
 
 
 def _costs_the_same(card: Scorecard, first: Standing, second: Standing) -> bool:
-    """Return whether two options cost the same, or differ only by a little overtime."""
+    """Return whether two options cost the same apart from overtime. Without wages, hours stand in."""
+    is_unpaid = not card.compute_total_cost(card.baseline)
     one, other = (
-        (each.is_unpriced, card.compute_entered_cost(each.option), _count_extra_hours(card, each.option))
+        (
+            each.is_unpriced,
+            card.list_planned_costs(each.option),
+            is_unpaid * _count_extra_hours(card, each.option),
+        )
         for each in (first, second)
     )
-    gap = abs(card.compute_full_cost(first.option) - card.compute_full_cost(second.option))
-    is_equal = card.has_any_cost and not gap and first.is_unpriced == second.is_unpriced
-    return is_equal or (one == other and gap <= MIN_COST_SHARE * card.compute_total_cost(card.baseline))
+    return one == other
 
 
 def _break_tie(card: Scorecard, tied: Sequence[OptionResult]) -> str:

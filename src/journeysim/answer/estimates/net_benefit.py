@@ -47,6 +47,10 @@ CONTACT_MIN = 30.0
 """What one more contact, or one in vain, costs a customer. Otherwise, turning people away saves time."""
 TIME_PER_VISIT = "time_in_branch_mean_min"
 WAITING = (SERVICE_LEVEL, MEAN_WAIT)
+_MAX_CURE_COST = 5
+"""The multiple of the baseline's whole running cost up to which an overload is worth curing."""
+_WAIT_AS_CAUSE = 3
+"""Shorter waits are also why fewer give up, so they lead unless that gain is this many times as large."""
 _MIN_TIME_CHANGE = 0.05
 """The smallest relative change in a wait or a visit's length that counts as a gain or a harm."""
 
@@ -138,10 +142,6 @@ class _Appraisal:
             card.get_effect(option, each) for each in (MEAN_WAIT, SERVICE_LEVEL, SERVED)
         )
         self.slight_wait_min = card.run.scenario.target_wait_min / 10
-        self.moves_self_service = not math.isclose(
-            *(_compute_self_service_min(each.journey) for each in card.get_definition_pair(option)),
-            rel_tol=0.01,
-        )
         before, after = map(self._split_minutes, (card.baseline, option))
         self.minutes_saved = {metric: before[metric] - after[metric] for metric in before}
         self.hours = self.pairs.with_values(
@@ -153,8 +153,8 @@ class _Appraisal:
     def build(self) -> Merits:
         effects = self._list_overall_effects()
         gains = [each for each in effects if each.is_gain and _is_noticeable(each)]
-        # More files or enquiries can simply come with more business, and a longer visit with more service.
-        losses = (each for each in effects if each.key.metric not in (BACKLOG, ENQUIRIES, TIME_PER_VISIT))
+        # More files or enquiries can simply come with more business.
+        losses = (each for each in effects if each.key.metric not in (BACKLOG, ENQUIRIES))
         harms = [each for each in losses if each.is_loss and _is_noticeable(each)]
         favoured, harmed = self._judge_parts(gains)
         gains = [each for each in gains if each.key.metric != BACKLOG] or gains  # customers notice the days
@@ -195,10 +195,7 @@ class _Appraisal:
         return np.nan_to_num(align_samples(self.card.sample(option, metric), self.pairs)[0], nan=mean)
 
     def _split_minutes(self, option: OptionResult) -> dict[str, FloatArray]:
-        """Return the parts of a customer's time for one case, by the metric that shows each.
-
-        Service counts only if the option changes forms or machines, which can replace an employee's service.
-        """
+        """Return the parts of a customer's time for one case, by the metric that shows each."""
         contacts = self._read(option, CONTACTS, 1.0)
         joined = 1 - self._read(option, "balked_fraction") - self._read(option, "rejected_fraction")
         stayed = joined - self._read(option, ABANDONMENT_RATE) - self._read(option, "closed_fraction")
@@ -209,7 +206,7 @@ class _Appraisal:
         service = np.maximum(self._read(option, TIME_PER_VISIT) - wait, 0.0) / np.maximum(stayed, 0.1)
         return {
             MEAN_WAIT: contacts * wait,
-            TIME_PER_VISIT: contacts * service * self.moves_self_service,
+            TIME_PER_VISIT: contacts * service,
             SERVED: contacts * CONTACT_MIN * (1 - self._read(option, SERVED, 1.0)),
             CONTACTS: contacts * CONTACT_MIN,
         }
@@ -228,14 +225,23 @@ class _Appraisal:
             effects = [each for each in effects if each.key.metric != CONTACTS or each.gain > 0]
         else:
             effects += card.list_case_effects(option, CONTACTS)
-            if all(
-                map(
-                    is_clearly_positive,
-                    (self.hours, self.pairs.with_values(self.minutes_saved[TIME_PER_VISIT])),
-                )
-            ):
-                effects.append(card.get_effect(option, TIME_PER_VISIT))
+            effects[:0] = self._find_self_service_time()
         return [*{each.key: each for each in effects}.values()]
+
+    def _find_self_service_time(self) -> list[MetricEffect]:
+        """Return the change in a visit's length if forms or machines cause it.
+
+        An employee's service time counts in the score too, but a change in it is no gain or harm by itself.
+        """
+        before, after = (
+            _compute_self_service_min(each.journey) for each in self.card.get_definition_pair(self.option)
+        )
+        time = self.card.get_effect(self.option, TIME_PER_VISIT)
+        agrees = (
+            min(time.gain * each.mean() for each in (self.hours.values, self.minutes_saved[TIME_PER_VISIT]))
+            > 0
+        )
+        return [time] if agrees and not math.isclose(before, after, rel_tol=0.01) else []
 
     def _list_by_segment(self, metric: str) -> list[MetricEffect]:
         names = [*self.card.baseline.by("segment")]
@@ -291,8 +297,7 @@ class _Appraisal:
     def _rank_gain(self, gain: MetricEffect) -> tuple[bool, bool, float]:
         """Sort a cured overload and successes first, and then by the time that a gain saves."""
         metric, saved = gain.key.metric, {key: float(each.mean()) for key, each in self.minutes_saved.items()}
-        if metric in WAITING:  # shorter queues are also why fewer give up
-            saved[metric] = saved[MEAN_WAIT] + max(saved[SERVED], 0.0)
+        saved |= {SERVICE_LEVEL: saved[MEAN_WAIT], SERVED: saved[SERVED] / _WAIT_AS_CAUSE}
         return metric != BACKLOG_GROWTH, metric not in (SUCCESS_RATE, SUCCESSES), -saved.get(metric, 0.0)
 
     def _serves_fewer(self) -> bool:
@@ -302,6 +307,7 @@ class _Appraisal:
 
     def _excuses(self, harms: list[MetricEffect]) -> bool:
         """Return whether an option gets enough in return for its harms to stay in the running."""
+        harms = [each for each in harms if each.key.metric != TIME_PER_VISIT]  # which the score weighs
         if not harms or is_clearly_positive(self.value) or self._cures_overload():
             return True
         is_slight = self.cost < 0 and -self.wait.gain < self.slight_wait_min
@@ -315,12 +321,12 @@ class _Appraisal:
         return may_serve_fewer or (may_wait_longer and not self.wait.is_significant)
 
     def _cures_overload(self) -> bool:
-        """Return whether an option ends an overload, at an entered cost below that of the whole baseline."""
+        """Return whether an option ends an overload, at a cost that is not absurd."""
         card = self.card
         if not card.has_growing_backlog(card.baseline) or card.has_growing_backlog(self.option):
             return False
-        budget = card.compute_total_cost(card.baseline) * card.periods_per_year or np.inf
-        return bool(card.compute_entered_cost(self.option) - self.value.values.mean() <= budget)
+        usual_cost = card.compute_total_cost(card.baseline) * card.periods_per_year or np.inf
+        return bool(self.cost - self.value.values.mean() <= _MAX_CURE_COST * usual_cost)
 
 
 @cache_by_identity(maxsize=8)
