@@ -174,6 +174,8 @@ def test_warning_names_variant_unless_common_to_all(tmp_path):
         journeysim.compare(
             file, {"usual": [], "strangers": ["market.network=none"]}, **QUIET | {"replications": 1}
         )
-    of_map, of_network = (str(each.message) for each in caught)
+    of_option, of_map, of_network = (str(each.message) for each in caught)
+    assert "also drops the timetable" in of_option
+    assert "variant" not in of_option.partition(": ")[2]
     assert "variant" not in of_map.partition(": ")[2]
     assert "(in variant strangers)" in of_network

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache
 
 from journeysim.answer.estimates.net_benefit import Merits, estimate, is_clearly_positive
 from journeysim.answer.estimates.results import MetricKey
@@ -11,6 +12,8 @@ from journeysim.statistics import SIGNIFICANCE_LEVEL
 
 _CLEAR_SAVING = 0.2
 """The share of its cost that a rival with the same figures must save in order to dominate an option."""
+_CLEAR_DEFICIT, _POSSIBLE_DEFICIT = 0.1, 0.5
+"""How many thresholds behind on a figure an option is no longer as good, whether clearly or by estimate."""
 _PRICE_HALVINGS = 16
 
 
@@ -59,15 +62,19 @@ def _measure_lead(option: Merits, other: Merits, key: MetricKey) -> tuple[float,
     return lead.difference, lead.p < SIGNIFICANCE_LEVEL
 
 
+@lru_cache(maxsize=4096)  # the search for a price repeats the same comparisons
 def _dominates(option: Merits, other: Merits) -> bool:
     """Return whether an option is as good and as cheap as another, and clearly better or cheaper."""
     saving = other.cost - option.cost
     if option is other or saving < 0 or (option.harms and not other.harms):
         return False
-    leads = [_measure_lead(option, other, key) for key in {*option.leads, *other.leads}]
-    is_worse = any(lead <= (-0.1 if is_clear else -0.5) for lead, is_clear in leads)
-    is_better = any(lead >= 1 and is_clear for lead, is_clear in leads)
-    return not is_worse and (is_better or saving > _CLEAR_SAVING * abs(other.cost))
+    is_better = saving > _CLEAR_SAVING * abs(other.cost)
+    for key in {**option.leads, **other.leads}:
+        lead, is_clear = _measure_lead(option, other, key)
+        if lead <= -(_CLEAR_DEFICIT if is_clear else _POSSIBLE_DEFICIT):
+            return False
+        is_better |= lead >= 1 and is_clear
+    return is_better
 
 
 def find_switch(choose: Callable[[float], str], price: float, limit: float) -> tuple[float, str] | None:

@@ -162,7 +162,7 @@ def test_shared_servers_are_named_by_fit_validate_and_run(tmp_path, monkeypatch)
     ):
         printed = " ".join(journeysim(*command).stdout.split())
         assert "several customers at once" in printed, command
-    assert "but the overall gain is unclear" in printed  # two days cannot show that more staff help
+    assert "No wages or costs were entered" in printed  # so a clearly shorter wait is enough
     answer = journeysim("run", "map.yaml", "--jobs", "1", "--json", *few)
     assert json.loads(answer.stdout)["limitations"] == ["shared-servers"]
 
