@@ -28,7 +28,9 @@ def means(finished, metric):
 def test_losing_applicants_is_not_recommended(remove):
     finished = run(mortgage(TWO_ADVISERS, [PATIENCE, *remove]), DROP_OUTS, days=60)
     assert means(finished, "successes_per_day") == pytest.approx([8.4, 10.8, 1.2], abs=0.5)
-    assert explain_choice(finished).option == "Fewer drop out"
+    advice = explain_choice(finished)
+    # Without values, nothing weighs the extra successes against the longer waits that they bring.
+    assert (advice.undecided if remove else advice.option) == "Fewer drop out"
 
 
 def test_options_are_not_ranked_when_an_exit_has_no_outcome():
