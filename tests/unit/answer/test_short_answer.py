@@ -161,7 +161,7 @@ def test_shared_queues_are_not_judged_by_the_success_of_one_need():
         SHOP, "{set: {staff.cashiers.serves: [till, intake], staff.fitters.serves: [intake, till]}}"
     )
     assert run.options[1].versus_baseline["successes_per_day"].real
-    assert decide(run).metric == "wait_within_target_fraction"
+    assert decide(run).metric == "served_fraction"
 
 
 def test_parcels_on_their_way_are_no_backlog():

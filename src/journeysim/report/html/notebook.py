@@ -307,11 +307,15 @@ def _join_lines(heading: str) -> str:
     return " ".join(re.sub(r"(?<=[\u3000-\uffef])\n(?=[\u3000-\uffef])", "", heading).split())
 
 
+def _keep_on_one_line(style: str, text: str) -> str:
+    """Return a cell's style, so that a number stays with its interval or unit. Headings can wrap."""
+    can_break = bool(text.strip("0123456789.,%"))
+    return f"{style};white-space:nowrap" if style == _RIGHT_STYLE and can_break else style
+
+
 def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
-    # Keep a number and its interval on one line. Headings can wrap.
-    cell_styles = {_LEFT_STYLE: _LEFT_STYLE, _RIGHT_STYLE: f"{_RIGHT_STYLE};white-space:nowrap"}
     first, *others = [
-        f'style="{cell_styles[style]}">{"&emsp;" * (text[:1] == " " and style == _LEFT_STYLE)}'
+        f'style="{_keep_on_one_line(style, text)}">{"&emsp;" * (text[:1] == " " and style == _LEFT_STYLE)}'
         + escape(" ".join(text.split()))
         for text, style in zip(row, styles, strict=True)
     ]
