@@ -64,6 +64,7 @@ from journeysim.search import (
     value_text,
 )
 from journeysim.search.budget import label_change
+from journeysim.search.central_values import is_centred
 from journeysim.search.findings import find_other_candidates
 from journeysim.statistics import CONFIDENCE, to_interval_tuple
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
@@ -410,9 +411,9 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path], *, has_det
     change = "\n".join((_("changes by"), *unit))
     head = ("", _("current value"), _("changed to"), change, _("or to"), change)
     runs = (
-        _("{n} assumptions varied one at a time, {runs} each")
-        if result.unknowns is None
-        else _("{n} assumptions varied one at a time around the preset's values, {runs} each")
+        _("{n} assumptions varied one at a time around their central values, {runs} each")
+        if is_centred(result.run.scenario)
+        else _("{n} assumptions varied one at a time, {runs} each")
     ).format(n=len(result.swings), runs=_format_run_count(result.run.scenario))
     small_sample_warning = warn_few_replications(result.run.scenario.replications, result.run.recorded_days)
     notes = {
