@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from journeysim.journey import join_path
-from journeysim.language import gettext_noop, lazy_format
+from journeysim.language import lazy_format
 from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS, RECOMMENDED
 from journeysim.market.parameters.uncertainty import CHOOSING, REPUTATION_WEIGHT
@@ -20,7 +20,6 @@ from journeysim.scenario.sampled_parameters import list_drawn_parameters
 from journeysim.search.parameters import (
     DurationParameter,
     Perturbation,
-    PerturbationError,
     PerturbationMode,
     PerturbedValue,
     VariableParameter,
@@ -100,13 +99,9 @@ class FittedParameter(VariableParameter):
         return lazy_format("from the survey")
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Replace or multiply the fitted value."""
-        if perturbation.mode is PerturbationMode.TO:
+        """Multiply the fitted value if possible, or else replace it with a variation of the written one."""
+        if perturbation.mode in (PerturbationMode.TO, PerturbationMode.PLUS) or not self.can_multiply:
             return self.written.perturb(option, perturbation)
-        if perturbation.mode is PerturbationMode.PLUS or not self.can_multiply:
-            raise PerturbationError(
-                gettext_noop("the value is fitted to the survey: give explicit values as LOW..HIGH")
-            )
         factor = perturbation.apply(1.0)
         return PerturbedValue({self.path: f"{factor - 1:+.9%}"}, f"× {format_compact(factor)}")
 

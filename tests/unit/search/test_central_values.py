@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from journeysim.errors import InputError
 from journeysim.language import translate_lazy
 from journeysim.market import MarketOption, apply_parameter_sample, list_parameters
 from journeysim.presentation.searches import format_sensitivity
@@ -119,13 +118,17 @@ def test_unset_values_and_intervals_show_their_central_value():
     assert found == ["0.08956", "1.1"]
 
 
-def test_values_fitted_to_a_survey_are_multiplied_or_left_out():
-    plan = make_plan(load_office(SURVEY), [TELLING, "behaviour.choosing.by_size"])
+def test_values_fitted_to_a_survey_are_multiplied():
+    plan = make_plan(load_office(SURVEY), [TELLING])
     changes = [each.behaviour.relative_changes for each in plan.scenario.options[1:]]
     assert [each["word_of_mouth.probability"].apply(0.5) for each in changes] == pytest.approx([0.4, 0.6])
-    assert [each.title for each in plan.skipped] == ["choosing.by_size"]
-    with pytest.raises(InputError, match="fitted to the survey: give explicit values"):
-        sensitivity(load_office(SURVEY), vary=[f"{TELLING}=-0.1..+0.1"])
+
+
+@pytest.mark.parametrize("vary", ["behaviour.choosing.by_size", f"{TELLING}=-0.1..+0.1"])
+def test_other_changes_to_fitted_values_are_still_simulated(vary):
+    plan = make_plan(load_office(SURVEY), [vary])
+    assert not plan.skipped
+    assert float(plan.ends[0, "low"].text) < float(plan.ends[0, "high"].text)
 
 
 def test_none_keeps_the_single_values():
