@@ -175,6 +175,7 @@ class Explorer:
             "months": None if market is None else market.months,
             "replications": self.scenario.replications,
             "has_percentiles": self.scenario.replications >= MIN_SAMPLES_FOR_PERCENTILES,
+            "draws_worlds": self.scenario.draws_worlds,
             "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
             "has_outcomes": has_outcomes(journey),
             # The days are unknown if a team is overloaded, or if no case succeeds within the preview.

@@ -6,7 +6,15 @@ from dataclasses import dataclass
 
 from journeysim.journey import format_loc
 from journeysim.language import gettext_noop
-from journeysim.market import NO_SOURCE, LoadedBehaviour, MarketOption, find_parameter_sources, load_preset
+from journeysim.market import (
+    NO_SOURCE,
+    Behaviour,
+    LoadedBehaviour,
+    MarketOption,
+    apply_parameter_sample,
+    find_parameter_sources,
+    load_preset,
+)
 from journeysim.market.parameters.survey import SURVEY_PATH_PREFIX
 from journeysim.market.parameters.uncertainty import (
     PERSUASION,
@@ -68,12 +76,12 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
 
 
 def list_fixed_parameters(scenario: Scenario, option: Option) -> list[SampledParameter]:
-    """Return the parameters that the baseline samples but an option sets to one value."""
+    """Return the parameters that the baseline takes from their ranges but an option sets to one value."""
     changed = {
         format_loc(path[1:]) for path in find_option_effect(option, scenario.baseline_option).effective
     }
     fixed = (changed & {*option.behaviour.known}) - {*option.behaviour.relative_changes, REMAINING_SHARE}
-    if not (fixed and scenario.draws_worlds):
+    if not (fixed and (scenario.draws_worlds or list_central_parameters(scenario))):
         return []
     return [each for each in list_sampled_parameters(scenario) if each.path in fixed and not each.entered]
 
@@ -84,6 +92,27 @@ def list_drawn_parameters(scenario: Scenario) -> tuple[UncertainParameter, ...]:
     if option.market is None:
         return ()
     return list_uncertain_parameters(MarketOption(option.name, option.market, option.behaviour))
+
+
+def list_central_parameters(scenario: Scenario) -> tuple[UncertainParameter, ...]:
+    """Return the groups of parameters that ``parameter_sampling: central`` fixes at their means, if any."""
+    return list_drawn_parameters(scenario) if scenario.parameter_sampling == "central" else ()
+
+
+def compute_central_values(scenario: Scenario) -> dict[str, float]:
+    """Return the baseline's value of each of the `list_central_parameters`, by path."""
+    groups = list_central_parameters(scenario)
+    return {path: value for group in groups for path, value in group.compute_means().items()}
+
+
+def apply_central_values(scenario: Scenario, behaviours: list[Behaviour]) -> list[Behaviour]:
+    """Return some of a scenario's behaviours as ``parameter_sampling: central`` simulates them."""
+    market, baseline = scenario.baseline_option.market, scenario.baseline_option.behaviour
+    if market is None:
+        return behaviours
+    options = [MarketOption(scenario.baseline, market, each) for each in (baseline, *behaviours)]
+    fixed, _sample = apply_parameter_sample(options, 0, scenario.seed, 0, "central")
+    return [option.behaviour for option in fixed[1:]]
 
 
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:

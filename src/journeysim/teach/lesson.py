@@ -218,7 +218,7 @@ class LessonFile(StrictModel):
     )
     parameter_sampling: Annotated[SamplingMethod, Key(former="worlds")] = Field(
         "spread",
-        description="As in a scenario. With `none`, the page says that the assumptions are taken as exact.",
+        description="As in a scenario. With `central` or `none`, the page calls the assumptions exact.",
         examples=["none"],
     )
     today: SideFile = Field(

@@ -11,17 +11,24 @@ from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.experience import SELF_SERVICE_CHANNELS
-from journeysim.journey import Journey, find_all_targets, find_reachable_nodes, join_path
+from journeysim.journey import LEAVE, Journey, find_all_targets, find_reachable_nodes, join_path
+from journeysim.journey.schema.touchpoints import RoutingRule
 
 
-class _Delay(NamedTuple):
+class Delay(NamedTuple):
     """A wait between two contacts."""
 
     origin: str
     files: list[str]  # the steps that the bank can take meanwhile
     times: list[object]  # all settings of the map that state its length
     route: str  # the path of its rule
-    is_felt: bool
+    rule: RoutingRule
+    ends: list[str]  # the steps at which the next contact can begin, or `LEAVE`
+
+    @property
+    def is_felt(self) -> bool:
+        """Whether customers mind its length."""
+        return self.rule.acceptable_wait is not None
 
 
 def find_unfelt_times(card: Scorecard, options: Sequence[OptionResult]) -> Iterator[Finding]:
@@ -39,7 +46,7 @@ def find_unfelt_times(card: Scorecard, options: Sequence[OptionResult]) -> Itera
 
 def _find_unfelt_delay(card: Scorecard, option: OptionResult) -> str:
     """Return the route of an unfelt delay that an option adds, removes or changes, even by a backlog."""
-    before, after = ([*_iter_delays(each.journey)] for each in card.get_definition_pair(option))
+    before, after = ([*iter_delays(each.journey)] for each in card.get_definition_pair(option))
     for delays, others in ((before, after), (after, before)):
         unchanged = [(each.origin, each.times) for each in others]
         for delay in (each for each in delays if not each.is_felt):
@@ -49,7 +56,7 @@ def _find_unfelt_delay(card: Scorecard, option: OptionResult) -> str:
     return ""
 
 
-def _iter_delays(journey: Journey) -> Iterator[_Delay]:
+def iter_delays(journey: Journey) -> Iterator[Delay]:
     """Yield the waits that begin when a customer leaves."""
     points = journey.touchpoints
     all_files = {name for name, point in points.items() if point.without_customer}
@@ -64,7 +71,10 @@ def _iter_delays(journey: Journey) -> Iterator[_Delay]:
             work = [(points[name].service_time, [each.after for each in points[name].next]) for name in files]
             route = join_path("touchpoints", origin, "next", *([rule.name] if rule.name else []))
             times: list[object] = [rule.after, rule.in_working_days, *work]
-            yield _Delay(origin, files, times, route, rule.acceptable_wait is not None)
+            rules = [rule, *(each for name in files for each in points[name].next)]
+            ends = {name for each in rules for name, _ in each.targets} - all_files
+            ends |= {LEAVE for name in files if not points[name].next}
+            yield Delay(origin, files, times, route, rule, sorted(ends))
 
 
 def _changes_service_time(before: Journey, after: Journey, free_min: float) -> bool:

@@ -66,12 +66,12 @@ def find_word_of_mouth(card: Scorecard, option: OptionResult) -> Iterator[Findin
 
 def find_survey_warnings(card: Scorecard) -> Iterator[Finding]:
     """Yield each figure of the survey of word of mouth that some replications could not reproduce."""
-    market, samples = card.run.scenario.baseline_option.market, card.run.worlds
+    market = card.run.scenario.baseline_option.market
     for key, share in market.survey.figures.items() if market and market.survey else ():
         if QUESTIONS[key].metric not in card.baseline.metrics:
             continue
         matched = card.get_samples(card.baseline, QUESTIONS[key].metric)
-        wanted = samples[key].to_numpy() if key in samples else share
+        wanted = card.uncertain_values.get(key, share)
         if (is_clipped := np.abs(matched - wanted) > _MIN_CLIPPING).any():
             yield Finding.of(
                 "survey_choice_unreached" if key == NEW_CUSTOMERS else "survey_talk_unreached",

@@ -22,6 +22,7 @@ from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_NAME
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, RECOMMENDED, WARNED
 from journeysim.market.parameters.uncertainty import CHOOSING, PERSUASION, TALKING, SamplingMethod
 from journeysim.scenario import Scenario
+from journeysim.scenario.sampled_parameters import list_central_parameters
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
 from journeysim.utils.units import FloatArray
 
@@ -119,6 +120,12 @@ def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
         return ParameterGuide(name, f"behaviour.{path}", "NUMBER")
     segment = next(iter(scenario.baseline_option.journey.segments))
     return replace(guide, key=guide.key.format(segment=segment))
+
+
+def read_uncertain_values(scenario: Scenario, samples: pl.DataFrame) -> dict[str, FloatArray]:
+    """Return the simulated values of each uncertain parameter: its samples, or its one central value."""
+    central = {each.name: [*each.compute_means().values()][:1] for each in list_central_parameters(scenario)}
+    return {name: np.array(values) for name, values in (central | samples.to_dict(as_series=False)).items()}
 
 
 def affects_only_money(paths: Iterable[str]) -> bool:
@@ -223,7 +230,8 @@ class GainDistribution:
         Ruling it out requires a significant loss in nearly all of a full Latin hypercube of parameter
         samples, because many options lose a little in most samples and gain a lot in a few that a small run
         may miss. As a result, further replications rarely reverse the answer. The hypercube is not required
-        for an option that affects only money, such as a pay rise, since it loses the same in every sample.
+        for an option that affects only money, such as a pay rise, since it loses the same in every sample,
+        nor with central values, which leave no samples to miss.
         """
         as_lucky = sum(math.comb(self.sample_count, n) for n in range(self.win_count, self.sample_count + 1))
         is_consistent = (
@@ -232,7 +240,7 @@ class GainDistribution:
         if self.mean > 0 and (self.is_significant or is_consistent):
             return True
         is_loss = self.mean < 0 and self.is_significant and self._is_nearly_all(self.loss_count)
-        return False if is_loss and (self.sample_count >= HYPERCUBE_SIZE or self.is_money_only) else None
+        return False if is_loss and (not self._lacks_samples or self.is_money_only) else None
 
     @property
     def verdict(self) -> PayoffVerdict | None:
@@ -252,7 +260,7 @@ class GainDistribution:
         if self.sample_count < MIN_IDENTICAL_REPLICATIONS:
             return None
         if self.pays_off is None:
-            is_loss = self.sample_count < HYPERCUBE_SIZE and self._is_nearly_all(self.loss_count)
+            is_loss = self._lacks_samples and self._is_nearly_all(self.loss_count)
             return None if is_loss else "may or may not pay"
         if not self.pays_off:
             return "probably does not pay"
@@ -273,6 +281,10 @@ class GainDistribution:
         errors = 2 * float(self.gains.std(ddof=1)) / max(abs(self.mean), 1e-9)
         needed = HYPERCUBE_SIZE * math.ceil(max(errors**2, self.sample_count + 1) / HYPERCUBE_SIZE)
         return needed if needed <= _MAX_SUGGESTED_SAMPLES else None
+
+    @property
+    def _lacks_samples(self) -> bool:
+        return self.sample_count < HYPERCUBE_SIZE and self.sampling != "central"
 
     def _is_nearly_all(self, count: int) -> bool:
         return (count + 1) / (self.sample_count + 2) >= _NEARLY_ALL_SHARE

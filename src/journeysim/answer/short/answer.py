@@ -13,7 +13,7 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.short.asked import Opening, answer_questions
 from journeysim.answer.short.cells import AnswerRow
-from journeysim.answer.short.notes import MAX_NOTES, write_footer, write_notes
+from journeysim.answer.short.notes import OVERRATED, limit_notes, write_footer, write_note, write_notes
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.table import build_table
 from journeysim.answer.short.unasked import qualify_choice, write_side_effect_note
@@ -40,6 +40,13 @@ class ShortAnswer:
     footer: tuple[str, ...]
     lines: tuple[str, ...]  # YAML to copy
     side_effects: str = ""  # the first note, if it is on side effects; pictures show no other
+    kept_notes: tuple[str, ...] = ()  # the last notes, which stay however little room there is
+
+    @property
+    def picture_footer(self) -> str:
+        """The text below a picture, which gives no advice on how to run the simulation."""
+        basis = (text for text in self.footer if not isinstance(text, TechnicalNote))
+        return join_sentences(filter(None, (self.side_effects, *basis)))
 
     def list_columns(self, options: Iterable[str]) -> list[str]:
         """Return the baseline, followed by some options in the order of the scenario."""
@@ -96,13 +103,15 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
         opening = answer_questions(ranking, questions, opening, reader)
     first = qualify_choice(opening.verdict[0], run.scenario, ranking.decision.option)
     side_effects = write_side_effect_note(run.scenario, ranking.subject)
+    kept = tuple(filter(None, (write_note(ranking, kind, reader) for kind in OVERRATED)))
     return ShortAnswer(
         verdict=(mark_illustration(first, run.scenario.spoken()), *opening.verdict[1:]),
         baseline=card.baseline.name,
         options=tuple(option.name for option in card.others),
         shown=tuple(option.name for option in ranking.options),
         rows=opening.rows,
-        notes=(*filter(None, (side_effects, *opening.notes)),)[:MAX_NOTES],
+        notes=limit_notes(filter(None, (side_effects, *opening.notes)), kept),
+        kept_notes=kept,
         side_effects=side_effects,
         footer=write_footer(ranking, reader),
         lines=card.suggest_outcome_yaml()

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import product, zip_longest
 
 from journeysim.answer.short.answer import ShortAnswer
+from journeysim.answer.short.notes import limit_notes
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _, join_sentences, translate_plural
 from journeysim.utils.text_tables import (
@@ -39,13 +40,14 @@ def lay_out_answer(
     forms = [
         *map(answer.drop_rows, sorted({1, *(row.spare for row in answer.rows if row.spare)}, reverse=True))
     ]
+    two, one = (limit_notes(answer.notes, answer.kept_notes, count) for count in (2, 1))
     for group, count, notes in product(
-        (forms, [answer.drop_rows(0)]), legible or counts[-1:], (answer.notes, answer.notes[:2])
+        (forms, [answer.drop_rows(0)]), legible or counts[-1:], (answer.notes, two)
     ):
         for form, gap in [*product(group[:_ROWS_FOR_GAPS], [[""]]), *product(group, [[]])]:
             if len(_lay_out(form, count, notes, hint, DEFAULT_WIDTH, gap)) <= room:
                 return [*_lay_out(form, count, notes, hint, width, gap), *_format_yaml(answer)]
-    lines = _lay_out(form, count, notes[:1], hint, width, [])
+    lines = _lay_out(form, count, one, hint, width, [])
     return [*lines, *_format_yaml(answer)]
 
 

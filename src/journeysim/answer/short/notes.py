@@ -47,6 +47,8 @@ UNSOUND = (
     "map_limitation", "few_recorded_days", "few_replications", "churn_too_low",
 )  # fmt: skip
 """The kinds of finding by which the comparison may not mean what the user thinks."""
+OVERRATED = ("short_step_is_service", "acceptable_wait_repeated")
+"""Those on a change that counts for more than the user thinks. No other note displaces them."""
 PRICES = ("unpriced_gains", "hour_price", "no_costs_at_all")
 """Those on the prices on which the choice rests."""
 REVERSING = (
@@ -60,7 +62,8 @@ REVERSING = (
 UNSEEN = (
     "assumed_states", "price_change", "backlog_clears", "backlog_remains", "added_visits", "later_slots",
     "appointments_moved", "wait_doubled", "free_interruptions", "midnight_reset",
-    "fixed_parameter", "branch_rating", "npv_range_explained", "customer_range_explained", "defaults",
+    "fixed_parameter", "fixed_against_central", "branch_rating", "npv_range_explained",
+    "customer_range_explained", "defaults",
 )  # fmt: skip
 """Those on a cost or an assumption that no row shows. All other kinds appear only in the details."""
 
@@ -118,6 +121,12 @@ def write_note(ranking: Ranking, kind: str, reader: OutputMedium) -> str:
     return _phrase_note(ranking, finding, reader) if finding else ""
 
 
+def limit_notes(notes: Iterable[str], kept: Sequence[str], count: int = MAX_NOTES) -> tuple[str, ...]:
+    """Return at most ``count`` notes, followed by those that are ``kept``, up to `MAX_NOTES` in all."""
+    others = [note for note in notes if note not in kept]
+    return *others[: min(count, MAX_NOTES - len(kept))], *kept
+
+
 def _describe_mix(ranking: Ranking) -> list[str]:
     rows = ranking.get_overall(ranking.card.satisfaction_metric)
     names = [quote_name(each.name) for each in ranking.options for row in rows if each.name in row.mixed]
@@ -136,7 +145,7 @@ def _collect_findings(ranking: Ranking) -> dict[str, Finding]:
         name: _flatten((*each.effects, *each.side_effects)) for name, each in decision.options.items()
     }
     of_options = {each.kind for findings in by_option.values() for each in findings}
-    of_options |= {"all_banks", "fixed_parameter"}
+    of_options |= {"all_banks", "fixed_parameter", "fixed_against_central"}
     general = _flatten((*decision.reasons, *decision.notes, *decision.caveats))
     found: dict[str, Finding] = {}
     for finding in by_option.get(ranking.subject, _flatten(decision.bottlenecks)):
@@ -191,7 +200,8 @@ def _phrase_note(ranking: Ranking, finding: Finding, reader: OutputMedium) -> st
     if finding.kind in ("backlog_clears", "backlog_remains") and ranking.options:
         text = _("With {option}, {changes}").format(option=quote_name(ranking.subject), changes=text)
     summary = (isinstance(text, TechnicalNote) and text.finding) or re.split(r"(?<=\.) |(?<=。)", text)[0]
-    if measure_display_width(text) > _MAX_NOTE_WIDTH and finding.kind not in ("no_effect", "delay_not_felt"):
+    needs_hint = finding.kind in ("no_effect", "delay_not_felt", *OVERRATED)
+    if measure_display_width(text) > _MAX_NOTE_WIDTH and not needs_hint:
         return _to_sentence(summary)
     is_technical = isinstance(text, TechnicalNote)
     return TechnicalNote(_to_sentence(text), _to_sentence(summary)) if is_technical else _to_sentence(text)
@@ -247,13 +257,13 @@ def write_footer(ranking: Ranking, reader: OutputMedium) -> tuple[str, ...]:
     sample = Finding.of(
         "sample", runs=card.baseline.replications, span=decision.main_caveats[0].facts["span"]
     )
-    days = [
+    limits = [
         caveats[kind]
-        for kind in ("recorded_days", "recorded_days_and_service", "typical_day")
+        for kind in ("recorded_days", "recorded_days_and_service", "typical_day", "chance_only")
         if kind in caveats
     ]
     size = add_full_stop(
-        _("; ").join((*phrase_findings([sample, *days], decision.terms), *_describe_visits(ranking)))
+        _("; ").join((*phrase_findings([sample, *limits], decision.terms), *_describe_visits(ranking)))
     )
     today = card.run.scenario.baseline_option
     if today.market is None:
@@ -269,7 +279,8 @@ def write_footer(ranking: Ranking, reader: OutputMedium) -> tuple[str, ...]:
         if records
         else _("Word of mouth ({model}) and retention rest on {rules}, not on the bank's records.")
     ).format(model=_("your own model") if today.has_custom_spread else model, rules=rules)
-    return size, *map(_to_sentence, records), basis, *_describe_assumptions(ranking, reader)
+    advice = filter(None, [write_note(ranking, "use_central", reader)])
+    return size, *map(_to_sentence, records), basis, *advice, *_describe_assumptions(ranking, reader)
 
 
 def _describe_visits(ranking: Ranking) -> Iterator[str]:
@@ -304,7 +315,7 @@ def _describe_assumptions(ranking: Ranking, reader: OutputMedium) -> Iterator[st
         for path in carries
         if carries[path] and path in assumed
     ]
-    if "margin" in card.run.worlds.columns and main.keys() - {FROM_OUTCOMES}:
+    if "margin" in card.uncertain_values and main.keys() - {FROM_OUTCOMES}:
         names.append(_("the margin per customer"))
     if names:
         yield _("The NPV also assumes {figures}.").format(figures=join_all(names))

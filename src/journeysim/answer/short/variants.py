@@ -20,7 +20,7 @@ from journeysim.answer.short.clauses import (
     format_with_unit,
     join_clauses,
 )
-from journeysim.answer.short.notes import MAX_NOTES
+from journeysim.answer.short.notes import OVERRATED, limit_notes
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
 from journeysim.language.illustration import mark_illustration
@@ -69,6 +69,8 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
         notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
     admitted = [each.side_effects for each in (first, *dict(others).values()) if each.side_effects]
     notes.sort(key=lambda note: not note.endswith((*admitted,)))
+    of_any = tuple(note for each in (first, *dict(others).values()) for note in each.kept_notes)
+    kept = tuple(note for note in notes if note.endswith(of_any))[: len(OVERRATED)]
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
         first,
@@ -76,7 +78,8 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
         if first.verdict[0] in "".join(verdict)
         else (mark_illustration(verdict[0]), *verdict[1:]),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
-        notes=(*notes,)[:MAX_NOTES],
+        notes=limit_notes(notes, kept),
+        kept_notes=kept,
         side_effects=notes[0] if admitted else "",
         footer=(scope, *first.footer),
     )

@@ -96,7 +96,8 @@ def format_preliminary_answer(run: Run, width: int, max_lines: int) -> str:
         n=run.scenario.replications, asked=run.asked
     )
     answer = build_short_answer(run)
-    answer = replace(answer, notes=answer.notes[: bool(answer.side_effects)], footer=(), lines=())
+    notes = answer.notes[: bool(answer.side_effects)]
+    answer = replace(answer, notes=notes, kept_notes=(), footer=(), lines=())
     lines = [*wrap_text(first, "", width), "", *lay_out_answer(answer, "", width)]
     return "\n".join(lines[:max_lines]).rstrip()
 

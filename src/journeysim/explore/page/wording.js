@@ -179,9 +179,10 @@ function writeDetails({ values, option, effect, judgement, what_if }) {
   const verdict = { text: words && `*${words}*`, tone: `verdict ${tone}` };
   if (!effect) return [verdict];
   const { customers, npv, annual_cost } = effect;
+  const heading = translate(header.has_percentiles ? "80% range" : "min to max");
   const range = formatMessage("*{n}* customers ({range}: {low} to {high})", {
     n: formatSigned(customers.mean),
-    range: translate(header.has_percentiles ? "80% range" : "min to max"),
+    range: header.draws_worlds ? heading : formatMessage("{range}, chance only", { range: heading }),
     low: formatSigned(customers.low),
     high: formatSigned(customers.high),
   });

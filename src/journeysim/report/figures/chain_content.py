@@ -37,7 +37,7 @@ from journeysim.answer.short.cells import AnswerRow, Cell, format_overall, forma
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import format_amount
-from journeysim.language import LocalisedText, _, get_language, gettext_noop, join_sentences, use_language
+from journeysim.language import LocalisedText, _, get_language, gettext_noop, use_language
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.report.figures.board import NO_TONE
@@ -211,7 +211,7 @@ def build_chain_content(run: Run) -> ChainContent:
     proposals = {each.name for each in ranking.card.proposals}
     return ChainContent(
         title=answer.verdict[0],
-        footer=join_sentences(filter(None, (answer.side_effects, *answer.footer))),
+        footer=answer.picture_footer,
         baseline=answer.baseline,
         option=subject,
         cause=cause,

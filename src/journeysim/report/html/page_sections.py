@@ -26,6 +26,7 @@ from journeysim.language import _, get_language, gettext_noop, translate_lazy, t
 from journeysim.market import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
+from journeysim.scenario.sampled_parameters import list_central_parameters
 from journeysim.scenario.unasked_changes import list_real_removals
 from journeysim.utils.text_tables import DataTable
 
@@ -107,7 +108,7 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
 
     Without a market, only the parameters for scoring a visit are included.
     """
-    assumptions = collect_assumptions(run.scenario)
+    assumptions = collect_assumptions(run.scenario, as_simulated=True)
     in_market = run.scenario.baseline_option.market is not None
     # A run saved by an earlier version lacks any parameters added to its preset since.
     behaviour = run.scenario.settings["behaviour"]
@@ -142,7 +143,9 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
         DataTable(_("Behaviour parameters by type of source"), (_("source"), _("parameters")), kinds),
         table(_("Parameters set by this scenario"), set_by_scenario) if set_by_scenario else None,
         table(_("All behaviour parameters used in this run"), used),
-        _tabulate_sampled_parameters(run.scenario) if run.worlds.height else None,
+        _tabulate_sampled_parameters(run.scenario)
+        if run.worlds.height or list_central_parameters(run.scenario)
+        else None,
     )
 
 
@@ -159,9 +162,16 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
         for number in list_sampled_parameters(scenario)
     )
     head = (_("parameter"), _("range"), _("source of the range"))
-    caption = _(
-        'Assumptions sampled in each simulation. Entries that start with "map" are multipliers of the '
-        "map's values"
+    caption = (
+        _(
+            'Assumptions sampled in each simulation. Entries that start with "map" are multipliers of the '
+            "map's values"
+        )
+        if scenario.draws_worlds
+        else _(
+            'Assumptions fixed at the means of their ranges. Entries that start with "map" are '
+            "multipliers of the map's values"
+        )
     )
     return DataTable(caption, head, rows, words=True)
 
