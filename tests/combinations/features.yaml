@@ -178,6 +178,9 @@ several branches:
 programmes:
   with: [market]
   options: {Change: {set: {market.programmes.Call: {win_back: 0.3, cost_each: 20}}}}
+follow-up calls:
+  with: [market]
+  options: {Change: {set: {market.programmes.Sorry: {follow_up: 0.5, contacted_share: 30%, cost_each: 8}}}}
 news and reviews:
   with: [market]
   market:

@@ -53,6 +53,7 @@ def simulate_markets() -> None:
         "Today": {},
         "One teller": {"set": {"staff.tellers.count": 1}},
         "Calls": {"set": {"market.programmes.Calls": {"win_back": 0.5, "cost_each": 3}}},
+        "Follow-up": {"set": {"market.programmes.Calls": {"follow_up": 0.5}}},
     }
     str(journeysim.run(make_scenario(options, {"months": 2}), jobs=1))
     margins = {f"segments.{name}.margin_per_year": 100 for name in ("young", "old")}

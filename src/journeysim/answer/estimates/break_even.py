@@ -28,7 +28,13 @@ from journeysim.market.projection.programme_controls import (
 from journeysim.statistics import paired_difference
 from journeysim.utils.units import FloatArray
 
-_FULL_EFFECT = {"churn_factor": 0.0, "win_back": 1.0, "referral_conversion_rate": 1.0, "stars": 4.0}
+_FULL_EFFECT = {
+    "churn_factor": 0.0,
+    "win_back": 1.0,
+    "referral_conversion_rate": 1.0,
+    "stars": 4.0,
+    "follow_up": 1.0,
+}
 """The largest possible effect of each kind of programme."""
 
 

@@ -38,6 +38,7 @@ from journeysim.answer.estimates.rows import Row, changes_priority, has_figures,
 from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.answer.short.accounts import build_account
 from journeysim.answer.targets import list_entered_keys, list_target_metrics
+from journeysim.market.projection.programme_controls import FOLLOW_UP_CALLS
 from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import Question
 
@@ -298,7 +299,7 @@ class Ranking:
                 *self.ranked[: 4 - 2 * len(self.weakest_steps)],
                 *self.get_overall(GOOD_STORIES, BAD_STORIES),
             ]
-        needed += self.get_overall(MEAN_WAIT, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH)
+        needed += self.get_overall(MEAN_WAIT, RETENTION, CUSTOMERS, BY_WORD_OF_MOUTH, FOLLOW_UP_CALLS)
         rows = [*{row.key: row for row in (*needed, *self._list_fixed_rows())}.values()]
         staff = [row for row in self.ranked if row.figure.link == "staff"]
         days = [

@@ -15,6 +15,9 @@ _TEMPLATES = {
         "{option} pays off if more than {size} of recommendations win a customer{range}."
     ),
     "stars": gettext_noop("{option} pays off if it adds more than {size} stars to a review{range}."),
+    "follow_up": gettext_noop(
+        "{option} pays off if those called forgive more than {size} of the harm{range}."
+    ),
 }
 
 

@@ -14,6 +14,7 @@ from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.dynamics.people import PopulationLayout
 from journeysim.market.dynamics.scored_banks import ScoredBank, ScoreSample
 from journeysim.market.projection.month import REPUTATION_PER_SCORE
+from journeysim.market.retention.follow_up import estimate_past_forgiveness, plan_calls
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.utils.units import FloatArray, IntArray
 
@@ -42,12 +43,14 @@ def simulate_history(
         members = np.flatnonzero(state.bank == bank.bank)
         if bank.distribution is None:
             source = bank.bank if pilot[bank.bank].person.size else OURS
-            monthly = _average_setbacks(option, pilot[source], source)
+            forgiven = estimate_past_forgiveness(option, pilot[OURS], streams) if bank.bank == OURS else 0.0
+            monthly = _average_setbacks(option, pilot[source], source, forgiven)
         else:
             one_each = bank.score_visits(
                 members, state, build_draw_ids(state.people)[members], members, streams
             )
-            monthly = _average_setbacks(option, one_each, bank.bank) * visit_rate
+            forgiven = estimate_past_forgiveness(option, one_each, streams)
+            monthly = _average_setbacks(option, one_each, bank.bank, forgiven) * visit_rate
         state.memory[:, members] = monthly[:, members] * MONTHS_PER_YEAR / TYPICAL_CASES
     state.memory[:, state.visits == 0] = 0.0
 
@@ -124,11 +127,14 @@ def _drop_app_uses(visits: Visits) -> Visits:
     return visits if is_in_app is None or is_in_app.all() else visits[np.flatnonzero(~is_in_app)]
 
 
-def _average_setbacks(option: OptionState, visits: Visits, bank: int) -> FloatArray:
+def _average_setbacks(
+    option: OptionState, visits: Visits, bank: int, forgiven: FloatArray | float
+) -> FloatArray:
     """Return a bank's setbacks per customer in each person's segment and area, shape (causes, people)."""
     cell = option.layout.nearest_branch * len(option.market.segments) + option.state.segment
     customers = np.bincount(cell, option.state.bank == bank)
-    sums = [np.bincount(cell[visits.person], harm, customers.size) for harm in visits.weigh_setbacks()]
+    setbacks = visits.weigh_setbacks() * (1 - forgiven)
+    sums = [np.bincount(cell[visits.person], harm, customers.size) for harm in setbacks]
     return np.asarray((sums / np.maximum(customers, 1))[:, cell])
 
 
@@ -145,11 +151,14 @@ def _sample_past_visits(
         for bank in banks:
             visitors = np.flatnonzero((count >= remaining) & (state.bank == bank.bank))
             draw_id = DrawId.of(visitors, 0, np.full_like(visitors, remaining))
+            visits = bank.score_visits(visitors, state, draw_id, visitors, streams)
+            calls = plan_calls(option, visits, -1, streams)
             update_satisfaction(
                 state,
-                bank.score_visits(visitors, state, draw_id, visitors, streams),
+                visits,
                 option.behaviour,
                 option.residual_harm,
                 streams,
                 option.market.complaint_factor,
+                None if calls is None else calls.forgiven,
             )

@@ -92,20 +92,20 @@ def compute_programme_effects(
     factor[ours] = option.memory.get(_REFERRED_CHURN, factor)[ours]
     if state_factor is not None:
         factor *= state_factor
-    for name, programme, effect in _iter_active_programmes(option, "churn_factor", elapsed):
-        covered[name] = ours & _apply_filters(option, programme, state.tenure)
+    for name, programme, effect in iter_active_programmes(option, "churn_factor", elapsed):
+        covered[name] = ours & apply_filters(option, programme, state.tenure)
         factor[covered[name]] *= effect
-    for name, programme, effect in _iter_active_programmes(option, "win_back", elapsed):
+    for name, programme, effect in iter_active_programmes(option, "win_back", elapsed):
         if programme.after_months == 0:
-            contacted[name] = ours & _apply_filters(option, programme, state.tenure)
+            contacted[name] = ours & apply_filters(option, programme, state.tenure)
             not_saved[contacted[name]] *= 1 - effect
         elif _TENURE_AT_CHURN in option.memory:
             left = ~ours & (state.left_bank == OURS) & (state.left_month == month - programme.after_months)
-            covered[name] = left & _apply_filters(option, programme, option.memory[_TENURE_AT_CHURN])
+            covered[name] = left & apply_filters(option, programme, option.memory[_TENURE_AT_CHURN])
             not_recruited[covered[name]] *= 1 - effect
-    for name, programme, effect in _iter_active_programmes(option, "referral_conversion_rate", elapsed):
+    for name, programme, effect in iter_active_programmes(option, "referral_conversion_rate", elapsed):
         sender, recipient = recommendations
-        is_eligible = _apply_filters(option, programme, state.tenure)[sender]
+        is_eligible = apply_filters(option, programme, state.tenure)[sender]
         times = np.bincount(recipient[is_eligible], minlength=state.people) * ~ours
         declines = (1 - effect) ** times
         referred[name], persuaded[name] = times > 0, not_recruited * (1 - declines) * is_in_reach
@@ -162,15 +162,15 @@ def edit_reviews(
 
     The number of reviews that each programme affects is stored in ``option.treated_counts``.
     """
-    for name, programme, effect in _iter_active_programmes(option, "stars", elapsed):
-        is_covered = _apply_filters(option, programme, option.state.tenure)[person]
+    for name, programme, effect in iter_active_programmes(option, "stars", elapsed):
+        is_covered = apply_filters(option, programme, option.state.tenure)[person]
         chosen = (bank == OURS) & (stars <= programme.up_to_stars) & is_covered
         option.treated_counts[name] = float(chosen.sum())
         stars = np.clip(stars + chosen * effect, 1, 5)
     return stars
 
 
-def _iter_active_programmes(
+def iter_active_programmes(
     option: OptionState, effect: str, elapsed: int
 ) -> Iterator[tuple[str, Programme, float]]:
     """Yield the active marketing programmes that have a given kind of effect.
@@ -182,7 +182,7 @@ def _iter_active_programmes(
             yield name, programme, programme.size
 
 
-def _apply_filters(option: OptionState, programme: Programme, tenure: IntArray) -> BoolArray:
+def apply_filters(option: OptionState, programme: Programme, tenure: IntArray) -> BoolArray:
     """Return a mask of the people whom a retention or marketing programme targets.
 
     A programme can filter people by segment, state and tenure.
@@ -190,8 +190,9 @@ def _apply_filters(option: OptionState, programme: Programme, tenure: IntArray) 
     state, passes = option.state, np.ones(option.state.people, dtype=bool)
     if programme.segments:
         passes &= np.isin(state.segment, [option.market.segments.index(name) for name in programme.segments])
-    if programme.states:
-        passes &= np.any([option.states.members[name].months_left > 0 for name in programme.states], axis=0)
+    if programme.states:  # which have no members before the warm-up
+        members = option.states.members
+        passes &= np.any([members[name].months_left > 0 for name in programme.states if members], axis=0)
     if programme.max_tenure_months is not None:
         passes &= tenure < programme.max_tenure_months
     return passes

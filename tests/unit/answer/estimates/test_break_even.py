@@ -146,9 +146,10 @@ def test_short_run_gives_three_year_cost_and_npv():
         slow_param({"churn_factor": 0.3, "max_tenure_months": 12, "cost_each": 1}, {"cost_once": 2000}, {}),
         ({"referral_conversion_rate": 0.03, "cost_each": 20}, {"cost_per_year": 2000}, {}),
         slow_param({"stars": 1, "cost_each": 5}, {}, {"word_of_mouth": REVIEWS}),
+        slow_param({"follow_up": 0.8, "contacted_share": "60%", "cost_each": 0.5}, {}, {}),
         slow_param(CALL | {"cost_each": 10}, {"new_customers": 40, "cost_once": 30000}, {}),
     ],
-    ids=["save call", "later offer", "onboarding", "referral", "reviews", "with another change"],
+    ids=["save call", "later offer", "onboarding", "referral", "reviews", "follow-up", "with another change"],
 )
 def test_a_run_at_the_break_even_has_an_npv_near_zero(programme, option, market):
     market = market | {"customers": 3000}
