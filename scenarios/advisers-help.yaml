@@ -8,7 +8,7 @@ journey:
   journey: Market Square
   currency: EUR
   arrivals: 20 per hour      # by default Monday to Friday, 09:00-17:00
-  patience: 20 min           # mean time until a customer abandons a queue
+  patience: 10-40 min        # how long customers queue before they give up
   margin_per_year: 300       # what the bank earns from one customer
   staff:
     tellers: {count: 2, cost_per_hour: 25}

@@ -85,7 +85,7 @@ arrivals:
 segments:                        # types of customer; the shares must add up to 1
   regular:
     share: 1
-    patience: {{exponential: {{mean: 25 min}}}}      # how long customers wait before giving up{margin}
+    patience: 10-40 min          # how long customers wait before giving up{margin}
 
 needs:                           # 90% of customers come for the counter
   counter: {{share: {at_the_counter}, start: counter}}
