@@ -66,6 +66,7 @@ from journeysim.search import (
 from journeysim.search.budget import label_change
 from journeysim.search.central_values import is_centred
 from journeysim.search.findings import find_other_candidates
+from journeysim.search.sensitivity_analysis import CALIBRATED, SkippedParameter
 from journeysim.statistics import CONFIDENCE, to_interval_tuple
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 
@@ -411,7 +412,7 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path], *, has_det
     change = "\n".join((_("changes by"), *unit))
     head = ("", _("current value"), _("changed to"), change, _("or to"), change)
     runs = (
-        _("{n} assumptions varied one at a time around their central values, {runs} each")
+        _("{n} assumptions varied one at a time around central values, {runs} each")
         if is_centred(result.run.scenario)
         else _("{n} assumptions varied one at a time, {runs} each")
     ).format(n=len(result.swings), runs=_format_run_count(result.run.scenario))
@@ -419,6 +420,7 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path], *, has_det
     notes = {
         _("Based on"): [
             runs,
+            *(_describe_left_out(each) for each in result.left_out if each.reason == CALIBRATED),
             *list_map_warnings(result.scenario),
             *filter(None, [small_sample_warning, describe_simulated_days(result.run)]),
         ],
@@ -437,6 +439,12 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path], *, has_det
         len(rows) - _MAX_ROWS,
         notes,
         _format_uncertainty_table(result, _MAX_UNCERTAIN_PARAMETERS),
+    )
+
+
+def _describe_left_out(skipped: SkippedParameter) -> str:
+    return _("{part}: {option}").format(
+        part=skipped.title, option=translate_lazy(lazy_format(skipped.reason))
     )
 
 
@@ -520,11 +528,9 @@ def format_sensitivity_tables(result: Sensitivity) -> str:
         nothing = _("No effect at either end of the range: {numbers}.")
         parts.append(wrap_text(nothing.format(numbers=_(", ").join(no_effect)), ""))
     if result.left_out:
-        reasons = [
-            _("{part}: {option}").format(part=what.title, option=translate_lazy(lazy_format(what.reason)))
-            for what in result.left_out
-        ]
-        parts.append([_("Could not be varied:"), *(f"  {reason}" for reason in reasons)])
+        parts.append(
+            [_("Could not be varied:"), *(f"  {_describe_left_out(each)}" for each in result.left_out)]
+        )
     if result.never:
         parts.append(wrap_text(_("Never varied: {numbers}.").format(numbers=_("; ").join(result.never)), ""))
     return "\n\n".join("\n".join(part) for part in parts if part)

@@ -152,15 +152,15 @@ assert "def monitor(env, branch):" in source.read_text(encoding="utf-8")
 # The standard deviations of `samples`, measured with 24 replications of the notebook and 48 of journeysim.
 # Each pair has the notebook's and journeysim's, for today, the option and their difference.
 SD = {
-    "wait_mean_min": [(0.037, 0.043), (0.025, 0.027), (0.031, 0.029)],
-    "served_fraction": [(0.0018, 0.0022), (0.001, 0.0016), (0.0016, 0.0013)],
-    "good_visits_fraction": [(0.0026, 0.0031), (0.0027, 0.0026), (0.002, 0.0016)],
-    "satisfied_fraction": [(0.0072, 0.0068), (0.0056, 0.0059), (0.0049, 0.0058)],
-    "told_bad": [(1000, 700), (660, 610), (570, 520)],
-    "told_good": [(760, 820), (740, 850), (300, 300)],
-    "retained_fraction": [(0.0015, 0.002), (0.0013, 0.0016), (0.00064, 0.00093)],
-    "customers_end": [(16, 16), (18, 16), (5.4, 5.3)],
-    "npv_3_years": [(8400, 6300)],
+    "wait_mean_min": [(0.13, 0.13), (0.077, 0.068), (0.095, 0.087)],
+    "served_fraction": [(0.0017, 0.0017), (0.0007, 0.0006), (0.0013, 0.0014)],
+    "good_visits_fraction": [(0.0055, 0.0049), (0.003, 0.0026), (0.0041, 0.004)],
+    "satisfied_fraction": [(0.012, 0.011), (0.0057, 0.0051), (0.0087, 0.0092)],
+    "told_bad": [(840, 660), (640, 480), (630, 510)],
+    "told_good": [(650, 670), (750, 820), (450, 430)],
+    "retained_fraction": [(0.0043, 0.003), (0.0033, 0.0023), (0.0019, 0.0018)],
+    "customers_end": [(20, 20), (20, 21), (13, 9.8)],
+    "npv_3_years": [(15000, 13000)],
 }
 for metric, pairs in SD.items():
     rows = [key for key in samples if key[0] == metric]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from journeysim.errors import InputError
 from journeysim.language import translate_lazy
 from journeysim.market import MarketOption, apply_parameter_sample, list_parameters
 from journeysim.presentation.searches import format_sensitivity
@@ -110,12 +111,13 @@ def test_relative_change_of_the_analysed_option_is_kept():
     assert found == pytest.approx([2.5, 3.75, 2, 3, 3, 4.5])
 
 
-def test_unset_values_and_intervals_show_their_central_value():
-    scenario = load_office({"behaviour.churn.hazard_ratio_per_minute": "1.08 to 1.12"})
-    vary = ["behaviour.churn.annual_rate=0.05..0.15", "behaviour.churn.hazard_ratio_per_minute=1.05..1.15"]
-    plan = make_plan(scenario, vary)
-    found = [plan.ends[n, "low"].parameter.format_base_value(plan.base_options[0]) for n in (0, 1)]
-    assert found == ["0.08956", "1.1"]
+def test_what_the_market_is_calibrated_to_is_left_out_instead_of_having_no_effect():
+    churn = "behaviour.churn.annual_rate=0.05..0.15"
+    plan = make_plan(load_office({}), [churn, WAITING])
+    assert {end.parameter.path for end in plan.ends.values()} == {WAITING}
+    assert ["variants" in each.reason for each in plan.skipped] == [True]
+    with pytest.raises(InputError, match="compare its values as variants"):
+        sensitivity(load_office({}), vary=[churn])
 
 
 def test_values_fitted_to_a_survey_are_multiplied():
@@ -146,7 +148,7 @@ def test_results_at_the_ends_straddle_the_baseline():
     assert len(result.swings) == len(paths)
     for swing in result.swings:
         assert swing.high.value.difference < result.middle.difference < swing.low.value.difference, swing.path
-    assert "around their central values" in " ".join(format_sensitivity(result, []).split())
+    assert "around central values" in " ".join(format_sensitivity(result, []).split())
 
 
 @pytest.mark.slow

@@ -82,7 +82,7 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     "depends_on": Phrase(gettext_noop("{what} depends most on {names}."), is_capitalised=True),
     "depends_most_on": Phrase(
         gettext_noop(
-            "{what} depends most on {names}; {n} of the {count} assumptions tested have a clear effect."
+            "{what} depends most on {names}; the effect is clear for {n} of the {count} assumptions tested."
         ),
         is_capitalised=True,
     ),
