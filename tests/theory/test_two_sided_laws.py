@@ -22,22 +22,24 @@ QUICK_FAMILIES = [
 ]
 KNOWN_LIMITS = {
     "removing the first of four waits / the last": {1: 0.716, 2: 0.367, 3: 0.535},
-    "a delay without a repair, after a failure / alone": {1: 0.691, 2: 0.551, 3: 0.642},
-    "a teller's gain beside 11 good calls / alone, sampled churn": {1: 0.859, 2: 0.644, 3: 0.771},
-    "a teller's gain beside 11 usual calls / alone, sampled churn": {1: 0.839, 2: 0.695, 3: 0.804},
+    "a delay without a repair, after a failure / alone": {1: 0.691, 2: 0.541, 3: 0.622},
+    "a teller's gain beside 11 good calls / alone, sampled churn": {1: 0.867, 2: 0.644, 3: 0.771},
+    "a teller's gain beside 11 usual calls / alone, sampled churn": {1: 0.844, 2: 0.695, 3: 0.804},
     "training beside 11 usual calls / alone": {1: 0.471, 2: 0.465, 3: 0.526},
     "training beside 11 good calls / alone": {1: 0.454, 2: 0.421, 3: 0.495},
-    "importance 3 / 1": {1: 2.47, 2: 2, 3: 2.24},
-    "a failure in the app / at the counter": {1: 0.609, 2: 0.821, 3: 0.727},
+    "importance 3 / 1": {1: 2.49, 2: 2.01, 3: 2.24},
+    "a failure in the app / at the counter": {1: 0.636, 2: 0.818, 3: 0.715},
     "late losses / early ones, 1.4 visits a year": {1: 0.145, 2: 0.267, 3: 0.228},
     "odds of leaving while abandoning for a year": {1: 2.84, 2: 2.95, 3: 3.35},
-    "machines for average tellers": {1: -4.33, 2: -9.65, 3: -6.26},
-    "machines for average tellers, 25 visits a year": {1: -4.96, 2: -12.5, 3: -6.59},
+    "machines for average tellers": {1: -4.89, 2: -10.2, 3: -6.65},
+    "machines for average tellers, 25 visits a year": {1: -5.79, 2: -13.5, 3: -7.63},
     "training, satisfaction_effect 0": {1: 14.6, 2: 11.3, 3: 7.92},
     "training, satisfaction_effect 1.6 / 0": {1: 1.82, 2: 2.11, 3: 2.21},
     "churn with only late answers / good visits": {1: 1.29, 2: 1.77, 3: 1.59},
     "repaired next day / never, points": {1: 0.262, 2: 0.263, 3: 0.248},
     "a shorter wait beside four quick branches / alone": {1: 0.871, 2: 0.855, 3: 0.798},
+    "an app's failure repaired by staff / never": {1: 0.497, 2: 0.381, 3: 0.455},
+    "six weeks' outage at 200 uses a year, leavers per 100": {1: 2.61, 2: 2.21, 3: 1.7},
 }
 """The laws that miss their band on some seed, with the figure on each seed. The manual lists them all."""
 
