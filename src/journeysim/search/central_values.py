@@ -12,11 +12,10 @@ from dataclasses import dataclass, replace
 
 from journeysim.journey import join_path
 from journeysim.language import lazy_format
-from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS, RECOMMENDED
 from journeysim.market.parameters.uncertainty import CHOOSING, REPUTATION_WEIGHT
 from journeysim.scenario import Option, Scenario
-from journeysim.scenario.sampled_parameters import list_drawn_parameters
+from journeysim.scenario.sampled_parameters import apply_central_values, list_drawn_parameters
 from journeysim.search.parameters import (
     DurationParameter,
     Perturbation,
@@ -45,16 +44,12 @@ def is_centred(scenario: Scenario) -> bool:
 
 
 def centre_options(scenario: Scenario, options: Sequence[Option]) -> Sequence[Option]:
-    """Return the options with the behaviour that could be entered without changing their results.
-
-    The baseline comes first in ``options``.
-    """
+    """Return the options with the behaviour that could be entered without changing their results."""
     if not is_centred(scenario):
         return options
-    written = [MarketOption(each.name, each.market, each.behaviour) for each in options if each.market]
-    simulated, _ = apply_parameter_sample(written, 0, scenario.seed, 0, "central")
+    simulated = apply_central_values(scenario, [each.behaviour for each in options])
     weight_factor, centred = _find_weight_factor(scenario), []
-    for option, behaviour in zip(options, (each.behaviour for each in simulated), strict=True):
+    for option, behaviour in zip(options, simulated, strict=True):
         complaints, choosing = behaviour.complaints, behaviour.choosing
         # The sampled shares need not sum to 1, because the simulation never reads this one.
         grumble = max(1 - complaints.complain - complaints.media, 0.0)

@@ -30,8 +30,8 @@ assert told_in_month[2].mean > 2 * told_in_month[3].mean  # bad stories end with
 assert satisfied.high < 0  # satisfaction is still lower at the end
 assert bad.versus_baseline["customers_end"].real
 assert echo.high < 0
-assert 0.007 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.011
-assert 0.0085 < -change.difference / 12_000 < 0.01
+assert 0.003 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.005
+assert round(change.difference, -1) == -70
 assert 0.29 < echo.difference / change.difference < 0.38
 at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
 ratio = dict(at_risk.select("month", pl.col("Bad month") / pl.col("Today")).rows())
