@@ -17,13 +17,13 @@ import numpy as np
 
 from bench.machine import get_peak_memory_mb
 from journeysim.branch.simulate import simulate_batches
-from journeysim.journey import load_journey
-from journeysim.market import Bank, Market, MarketBranch, MarketOption, default_behaviour
+from journeysim.journey.load import load_journey
 from journeysim.market.dynamics import banks
 from journeysim.market.dynamics.option_state import OptionState
+from journeysim.market.parameters.presets import default_behaviour
 from journeysim.market.projection import month as projection
 from journeysim.market.projection.replication import project_options
-from journeysim.market.settings import DEFAULT_NETWORK
+from journeysim.market.settings import DEFAULT_NETWORK, Bank, Market, MarketBranch, MarketOption
 
 MAP = Path(__file__).parents[1] / "journeys" / "measured-branch.yaml"
 SIZES = (10_000, 100_000, 1_000_000)

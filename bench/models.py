@@ -8,7 +8,8 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.journey import Journey, load_journey
+from journeysim.journey.load import load_journey
+from journeysim.journey.schema.model import Journey
 
 FOLDER = Path(__file__).parent
 MONDAY = date(2027, 1, 4)

@@ -12,13 +12,11 @@ import json
 import sys
 import time
 
-from journeysim.market import (
-    MarketOption,
-    apply_parameter_sample,
-    compute_projection_metrics,
-    project_options,
-)
-from journeysim.scenario import load_scenario
+from journeysim.market.parameters.uncertainty import apply_parameter_sample
+from journeysim.market.projection.metrics import compute_projection_metrics
+from journeysim.market.projection.replication import project_options
+from journeysim.market.settings import MarketOption
+from journeysim.scenario.scenario_loader import load_scenario
 
 
 def sample_differences(path: str, samples: int, seeds: range) -> dict[str, object]:

@@ -7,7 +7,8 @@ from datetime import date
 import polars as pl
 
 from bench.models import BenchmarkModel
-from journeysim.branch import list_open_days, simulate_replication
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.branch.simulate import simulate_replication
 
 TARGET_WAIT_MIN = 10.0
 

@@ -10,7 +10,9 @@ from datetime import date
 from bench.labels import get_label
 from bench.models import BenchmarkModel
 from bench.own import TARGET_WAIT_MIN
-from journeysim.branch import OwnRules, VisitSoFar, list_open_days, simulate_replication
+from journeysim.branch.engines.custom_rules import OwnRules, VisitSoFar
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.branch.simulate import simulate_replication
 
 DAYS = 60
 

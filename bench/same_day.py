@@ -14,9 +14,12 @@ from itertools import pairwise
 from statistics import median
 from typing import Any
 
-from journeysim.branch import RandomStreams, list_open_days, simulate_batches
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.branch.simulate import simulate_batches
 from journeysim.errors import InputWarning
-from journeysim.journey import Journey, parse_journey
+from journeysim.journey.load import parse_journey
+from journeysim.journey.schema.model import Journey
 
 CALLS_PER_HOUR = (15, 150, 1500)
 MAX_GROWTH = 15.0

@@ -25,7 +25,8 @@ from bench.labels import WITH_STEPS, get_label
 from bench.machine import make_first_run_environment
 from bench.models import FOLDER, BenchmarkModel, load_model
 from bench.own import TARGET_WAIT_MIN
-from journeysim.branch import list_open_days, simulate_replication
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.branch.simulate import simulate_replication
 
 DAYS = 100
 DAYS_PER_REPLICATION = 20

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 
 import journeysim
-from journeysim.branch import list_open_days
-from journeysim.journey import load_journey
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.journey.load import load_journey
 from journeysim.market.parameters.presets import default_behaviour
 from journeysim.teach.lesson_page import PageDocument, build_map_data
 from journeysim.teach.playback import pack_days, simulate_playback_day

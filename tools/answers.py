@@ -23,8 +23,11 @@ from pathlib import Path
 import polars as pl
 
 from journeysim import load_scenario
-from journeysim.answer import Run, Scorecard, recommend_option, run
-from journeysim.running import build_run_data
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.finished_run import run
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.run_result import Run
+from journeysim.running.outcome import build_run_data
 
 ROOT = Path(__file__).resolve().parents[1]
 RUNS = ROOT / "runs" / "answers"

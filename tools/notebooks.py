@@ -24,7 +24,7 @@ import nbformat
 from nbclient import NotebookClient
 from PIL import Image
 
-from journeysim.scenario import RESULTS
+from journeysim.scenario.resolved import RESULTS
 
 ROOT = Path(__file__).resolve().parents[1]
 FOLDER = ROOT / "notebooks"

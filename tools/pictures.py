@@ -31,7 +31,7 @@ from journeysim.answer.finished_run import run
 from journeysim.cli.texts.answer import format_answer
 from journeysim.explore import Explorer
 from journeysim.explore.live import LivePage
-from journeysim.journey import load_journey
+from journeysim.journey.load import load_journey
 from journeysim.language import Language, use_language
 from journeysim.pages.server import PageServer
 from journeysim.report import quiet_style, write_report

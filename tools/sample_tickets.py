@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 import polars as pl
 
 import journeysim
-from journeysim.experience import SATISFIED_THRESHOLD
+from journeysim.experience.visits import SATISFIED_THRESHOLD
 
 FOLDER = Path(__file__).parents[1] / "journeys/data"
 TARGET = FOLDER / "branch-tickets.csv"

@@ -25,13 +25,7 @@ import numpy as np
 
 import journeysim
 from journeysim.answer.estimates.uncertainty import GainDistribution
-from journeysim.market import (
-    OURS,
-    MarketOption,
-    apply_parameter_sample,
-    compute_projection_metrics,
-    project_options,
-)
+from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.survey import (
     NEW_CUSTOMERS,
     QUESTIONS,
@@ -39,8 +33,17 @@ from journeysim.market.parameters.survey import (
     WARNED,
     WordOfMouthSurvey,
 )
-from journeysim.market.parameters.uncertainty import PERSUASION, SamplingMethod, _interpolate, _replace_values
+from journeysim.market.parameters.uncertainty import (
+    PERSUASION,
+    SamplingMethod,
+    _interpolate,
+    _replace_values,
+    apply_parameter_sample,
+)
 from journeysim.market.projection import month
+from journeysim.market.projection.metrics import compute_projection_metrics
+from journeysim.market.projection.replication import project_options
+from journeysim.market.settings import MarketOption
 from journeysim.running.tasks import MarketTask, build_market_task
 
 SCENARIO = """

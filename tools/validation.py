@@ -124,8 +124,9 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
 
 def queues() -> Rows:
     """Yield the table that compares simulated queues with exact results for a day that starts empty."""
-    from journeysim.branch import list_open_days, simulate_replication
-    from journeysim.journey import parse_journey
+    from journeysim.branch.model.day_plan import list_open_days
+    from journeysim.branch.simulate import simulate_replication
+    from journeysim.journey.load import parse_journey
     from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.theory.test_branch_theory")
@@ -175,7 +176,7 @@ def cascades() -> Rows:
     from tests.support.market.diffusion import cascade_sizes, final_size, mean_cascade_size
     from tests.support.market.networks import random_regular, random_ties
 
-    from journeysim.branch import RandomStreams
+    from journeysim.branch.sampling.streams import RandomStreams
     from journeysim.statistics import estimate_mean
 
     yield ["reproduction number R", "theory", "simulated"]

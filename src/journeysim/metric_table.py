@@ -7,7 +7,7 @@ The values are computed elsewhere: branch metrics in `journeysim.branch`, satisf
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import resources
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -17,6 +17,7 @@ import yaml
 from journeysim.errors import Problem, find_closest_name, suggest_name
 from journeysim.language import LocalisedText, get_language, gettext_noop, lazy_format
 from journeysim.utils.guesses import HintsAtAttributes
+from journeysim.utils.key_index import locate_key
 
 if TYPE_CHECKING:
     import polars as pl
@@ -82,6 +83,9 @@ class MetricDict(dict[str, T], HintsAtAttributes):
 
     def _ipython_key_completions_(self) -> list[str]:
         return [*map(to_current_metric, self)]
+
+    def _locate_attribute(self, name: str) -> str:
+        return f'use ["{metric}"]' if (metric := find_meant_metric(name, self)) else locate_key(name)
 
     def __missing__(self, metric: Any) -> T:
         if metric in self:
@@ -246,6 +250,16 @@ def list_meant_metrics(name: str) -> list[str]:
     """Return the metrics that a name or standard term means, those of a market first."""
     term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)
     return [to_former_metric(name)] if name in METRICS else _METRICS_BY_SYNONYM.get(term, [])
+
+
+def find_meant_metric(name: str, available: Collection[str]) -> str:
+    """Return the metric that a guessed attribute means, or an empty string.
+
+    A name such as ``churn`` is also a key, which is the likelier meaning if no metrics are ``available``.
+    """
+    if not (meant := list_meant_metrics(name)) or (not available and locate_key(name)):
+        return ""
+    return to_current_metric(min(meant, key=lambda each: each not in available))
 
 
 def suggest_metric(name: str, available: Iterable[str]) -> str:

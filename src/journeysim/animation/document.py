@@ -23,9 +23,10 @@ from journeysim.animation.people import (
 from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
-from journeysim.answer import Run, recommend_option
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
-from journeysim.experience import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
+from journeysim.experience.visits import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.language import Language, _, get_language, join_sentences, lazy_format, use_language
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
@@ -34,8 +35,7 @@ from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, 
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
-from journeysim.scenario import Scenario
-from journeysim.scenario.scenario import resolve_option_name
+from journeysim.scenario.scenario import Scenario, resolve_option_name
 from journeysim.utils.files import check_writable_file, write_atomically
 from journeysim.utils.tones import TONES
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 import polars as pl
 
-from journeysim.experience import SATISFIED_THRESHOLD
+from journeysim.experience.visits import SATISFIED_THRESHOLD
 from journeysim.report.drawing.saved_steps import CASE
 from journeysim.utils.units import FloatArray
 

@@ -9,12 +9,12 @@ from typing import Any
 import polars as pl
 
 from journeysim.animation.sample import Sample
-from journeysim.branch import plan_day
+from journeysim.branch.model.day_plan import plan_day
 from journeysim.report.drawing.formats import format_heading
 from journeysim.report.drawing.sample import get_drawn_branch
 from journeysim.report.drawing.slide import SlideContent
 from journeysim.report.drawing.tally import Tally
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 
 
 def iter_staff(

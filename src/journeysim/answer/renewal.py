@@ -8,7 +8,7 @@ from journeysim.answer.finished_run import run_scenario
 from journeysim.answer.replay import is_of_earlier_version, require_custom_rules
 from journeysim.answer.run_result import Run
 from journeysim.language import gettext_noop
-from journeysim.running import DEFAULT_EXECUTION
+from journeysim.running.execution import DEFAULT_EXECUTION
 
 NEW_PICTURE_WARNING = gettext_noop(
     "An earlier version saved this run. The journey shown comes wholly from a new simulation, so the figures "

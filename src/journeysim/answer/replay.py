@@ -12,17 +12,18 @@ from collections.abc import Iterable, Iterator, Mapping
 import polars as pl
 
 from journeysim.answer.estimates.comparable_metrics import make_metrics_comparable
-from journeysim.branch import Metric, OwnRules
+from journeysim.branch.engines.custom_rules import OwnRules
+from journeysim.branch.metrics import Metric
 from journeysim.errors import InputError, InputWarning
 from journeysim.language import _, gettext_noop, lazy_format
-from journeysim.running import RunData, get_run_header
+from journeysim.running.outcome import RunData, get_run_header
 from journeysim.running.tasks import (
     METRICS_SCHEMA,
     OptionReplication,
     SerialisedTasks,
     deserialise_task,
 )
-from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS
+from journeysim.scenario.resolved import CUSTOM_RULES_FILE, RESULTS
 
 _RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9
 """Processors differ in the last bits of exp and log."""

@@ -8,10 +8,10 @@ from typing import Any
 
 from journeysim.answer.finished_run import run
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.journey import Journey
-from journeysim.running import DEFAULT_EXECUTION
-from journeysim.scenario import Scenario, add_variants
-from journeysim.scenario.revisions import SCENARIO_ARGUMENTS, apply_arguments
+from journeysim.journey.schema.model import Journey
+from journeysim.running.execution import DEFAULT_EXECUTION
+from journeysim.scenario.revisions import SCENARIO_ARGUMENTS, add_variants, apply_arguments
+from journeysim.scenario.scenario import Scenario
 
 
 def compare(

@@ -18,7 +18,8 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals, list_open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
-from journeysim.journey import Distribution, Journey, scale_distribution
+from journeysim.journey.schema.distributions import Distribution, scale_distribution
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import REFERENCE_MONDAY
 

@@ -36,7 +36,7 @@ from journeysim.branch.sampling.arrivals import (
 from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, DrawCache
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import FloatArray, IntArray
 
 

@@ -21,24 +21,17 @@ from journeysim.cli.guard import print_stdout
 from journeysim.cli.sketch_text import format_reading
 from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem, format_command
-from journeysim.journey import (
-    Span,
-    format_span,
-    format_weekdays_key,
-    get_nested,
-    group_by_working_day,
-    group_weekdays,
-    join_path,
-    make_value_error,
-    normalise_spans,
-    parse_journey,
-    parse_leniently,
-    parse_spans,
-)
+from journeysim.journey.calendar.days import format_span, normalise_spans, parse_spans
+from journeysim.journey.calendar.working_days import group_by_working_day
+from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
+from journeysim.journey.load import parse_journey
 from journeysim.journey.schema.guesses import name_rule, render_guesses
+from journeysim.journey.schema.patches import join_path
 from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
 from journeysim.journey.sketches.plan import Plan, plan_map
 from journeysim.journey.yaml.other_formats import refuse_bpmn
+from journeysim.journey.yaml.reader import get_nested, parse_leniently
+from journeysim.journey.yaml.scalars import make_value_error
 from journeysim.language import (
     Language,
     _,
@@ -52,19 +45,15 @@ from journeysim.language import (
     translate_lazy,
     use_language,
 )
-from journeysim.scenario import scenario_from_journey, to_yaml
-from journeysim.tables import (
-    DataFileError,
-    NoCountsError,
-    Sheet,
-    find_count_grid,
-    find_typical_span,
-    read_sheets,
-)
+from journeysim.scenario.scenario_loader import scenario_from_journey
+from journeysim.tables.cell_dates import NoCountsError, Span
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.count_tables import find_count_grid, find_typical_span
 from journeysim.tables.sketches.documents import check_length, read_sketch
 from journeysim.tables.sketches.headings import ROLES
 from journeysim.tables.sketches.model import Sketch
-from journeysim.utils.files import make_folder, write_atomically
+from journeysim.tables.spreadsheets import Sheet, read_sheets
+from journeysim.utils.files import make_folder, to_yaml, write_atomically
 from journeysim.utils.units import format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
@@ -558,7 +547,7 @@ def _parse_churn_rate(text: str) -> float | None:
 
 
 def _estimate_customers(map_text: str, data_folder: Path | None) -> int:
-    from journeysim.answer import estimate_customers  # slow to import
+    from journeysim.answer.assumed_customers import estimate_customers  # slow to import
 
     journey = parse_journey(map_text, folder=data_folder)
     return min(estimate_customers(scenario_from_journey(journey)), _MAX_ANSWER)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.branch import ColumnArrays
+from journeysim.branch.sampling.streams import ColumnArrays
 from journeysim.experience.visits import BY_PRODUCT, BY_STAFF, BY_WAITING, round_scores
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 

@@ -8,7 +8,10 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from journeysim.branch import Metric, OpenDay, SimulatedDays, hash_name
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.metrics import Metric
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.sampling.streams import hash_name
 from journeysim.experience.cases import CaseMemory, ScoredCases
 from journeysim.experience.impressions import Labels
 from journeysim.experience.outcomes import FeltEndings

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Mapping
 
 import numpy as np
 
-from journeysim.branch import BranchTotals, Metric, SimulatedDays
-from journeysim.branch.metrics import iter_pooled_queue_metrics
-from journeysim.journey import Journey
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.metrics import BranchTotals, Metric, iter_pooled_queue_metrics
+from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop
 from journeysim.statistics import divide_or_nan
 from journeysim.utils.units import BoolArray

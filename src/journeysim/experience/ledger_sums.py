@@ -10,17 +10,13 @@ from typing import NamedTuple, TypeVar
 
 import numpy as np
 
-from journeysim.branch import (
-    DELAY,
-    MICRO,
-    NONE,
-    Metric,
-    OpenDay,
-    Place,
-    SimulatedDays,
-    format_exit_name,
-    merge_names,
-)
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.cases.legs import DELAY
+from journeysim.branch.cases.totals import MICRO
+from journeysim.branch.engines.steps import NONE
+from journeysim.branch.metrics import Metric, merge_names
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.funnel import Place, format_exit_name
 from journeysim.experience.ledger import build_ledger
 from journeysim.experience.perception import ExperiencePlan
 from journeysim.experience.visits import SCORE_SCALE, VisitScores

@@ -8,7 +8,9 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Any
 
-from journeysim.journey import Distribution, Journey, join_path, scale_distribution
+from journeysim.journey.schema.distributions import Distribution, scale_distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.utils.units import MINUTES_PER_DAY
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from journeysim.answer import format_currency
+from journeysim.answer.metric_columns import format_currency
 from journeysim.language import (
     LANGUAGES,
     _,
@@ -15,13 +15,13 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.pages.assembly import assemble_page
-from journeysim.scenario import DEFAULT_OPTION_NAME
+from journeysim.scenario.scenario import DEFAULT_OPTION_NAME
 from journeysim.word_of_mouth_models import MODELS
 
 if TYPE_CHECKING:
     from journeysim.errors import JourneySimError
-    from journeysim.journey import Journey
-    from journeysim.scenario import Scenario
+    from journeysim.journey.schema.model import Journey
+    from journeysim.scenario.scenario import Scenario
 
 _FOLDER = Path(__file__).parent / "page"
 _SCRIPTS = (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from journeysim.branch import Metric
+from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import (
     MarketEstimator,
     average_what_if,
@@ -19,8 +19,8 @@ from journeysim.explore.results import OptionFigures, Snapshot
 from journeysim.explore.verdict import judge_what_if
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_branch_tasks
-from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.scenario import Scenario
 
 _MIN_REPLICATIONS = 2
 """Replications for a first estimate of the year. A single one depends too much on its parameter sample."""

@@ -31,11 +31,11 @@ from journeysim.explore.sliders import (
     list_sliders,
 )
 from journeysim.explore.workers import Cancelled, make_checkpoint
-from journeysim.journey import has_outcomes
+from journeysim.journey.checks.outcomes import has_outcomes
 from journeysim.market.projection.stored_baseline import Checkpoint
-from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.guesses import hint_at_arguments
 from journeysim.word_of_mouth_models import MODELS
 

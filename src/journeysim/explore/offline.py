@@ -17,7 +17,7 @@ from journeysim.explore.document import render_explore_page, translate_error
 
 if TYPE_CHECKING:
     from journeysim.explore import Explorer
-    from journeysim.running import Progress
+    from journeysim.running.progress import Progress
 
 MAX_OFFLINE_BYTES = 1_500_000
 """The size that an offline what-if page stays below, so that it can be sent by email."""

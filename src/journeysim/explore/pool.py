@@ -23,7 +23,7 @@ from journeysim.explore.workers import Job, LocalWorker, ProcessWorker, WorkerLo
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.processors import count_cores
 from journeysim.running.tasks import MarketTask, build_market_task
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.units import FloatArray
 
 T = TypeVar("T")

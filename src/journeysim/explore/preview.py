@@ -9,11 +9,14 @@ from math import ceil, isnan, nan
 import numpy as np
 import polars as pl
 
-from journeysim.branch import IS_VISIT_STEP, Metric, list_warm_up_days, plan_day
+from journeysim.branch.cases.warm_up import list_warm_up_days
+from journeysim.branch.engines.steps import IS_VISIT_STEP
+from journeysim.branch.metrics import Metric
+from journeysim.branch.model.day_plan import plan_day
 from journeysim.explore.steps import measure_steps
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_first_weeks_task
-from journeysim.scenario import Option, Scenario
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
 
 QUEUE_STEP_MIN = 15

@@ -10,21 +10,18 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from journeysim.branch import Metric, RandomStreams
+from journeysim.branch.metrics import Metric
+from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.explore.memory import CacheSweeper, count_stored_bytes
 from journeysim.explore.preview import select_overall
 from journeysim.explore.results import Town
 from journeysim.explore.town import build_town, choose_neighbourhood
-from journeysim.market import (
-    MONTHS_PER_YEAR,
-    MarketOption,
-    Projection,
-    apply_parameter_sample,
-    compute_discount_factors,
-)
+from journeysim.market.money import compute_discount_factors
+from journeysim.market.parameters.uncertainty import apply_parameter_sample
 from journeysim.market.projection.long_horizon import compute_metrics_with_long_npv, extend_horizon
-from journeysim.market.projection.replication import warm_up_market
+from journeysim.market.projection.replication import Projection, warm_up_market
 from journeysim.market.projection.stored_baseline import Checkpoint, StoredBaseline
+from journeysim.market.settings import MONTHS_PER_YEAR, MarketOption
 from journeysim.running.tasks import MarketTask
 from journeysim.utils.units import FloatArray
 

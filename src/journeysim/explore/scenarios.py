@@ -10,10 +10,12 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.answer import estimate_customers
+from journeysim.answer.assumed_customers import estimate_customers
 from journeysim.errors import InputError, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
-from journeysim.journey import REMOVE, Document, Journey
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import REMOVE
+from journeysim.journey.yaml.reader import Document
 from journeysim.language import (
     LANGUAGES,
     _,
@@ -25,23 +27,20 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.market import MONTHS_PER_YEAR
-from journeysim.scenario import (
-    DEFAULT_OPTION_NAME,
-    Option,
-    Scenario,
-    apply_arguments,
-    load_scenario,
-    refuse_processes,
-    scenario_from_document,
-    scenario_from_journey,
-    to_yaml,
-)
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.custom_code import refuse_processes
 from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
-from journeysim.scenario.scenario import resolve_option_name
-from journeysim.scenario.scenario_loader import parse_change
+from journeysim.scenario.revisions import apply_arguments
+from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option, Scenario, resolve_option_name
+from journeysim.scenario.scenario_loader import (
+    load_scenario,
+    parse_change,
+    scenario_from_document,
+    scenario_from_journey,
+)
 from journeysim.scenario.unasked_changes import list_confirmations
+from journeysim.utils.files import to_yaml
 from journeysim.word_of_mouth_models import MODELS
 
 Source = Scenario | Journey | str | Path | Mapping[str, Any]

@@ -8,18 +8,15 @@ from dataclasses import dataclass, field
 from numbers import Integral
 from typing import Any, Literal
 
-from journeysim.branch import plan_day
-from journeysim.branch.model.day_plan import DayPlan
+from journeysim.branch.model.day_plan import DayPlan, plan_day
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems, suggest_name
 from journeysim.explore.delays import Delay, change_delays, list_delays
-from journeysim.journey import (
-    FACTOR_LIMITS,
-    Journey,
-    StaffGroup,
-    build_extra_wait_changes,
-    find_skippable_touchpoints,
-    join_path,
-)
+from journeysim.journey.checks.extra_waits import build_extra_wait_changes
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.servers import StaffGroup
+from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
+from journeysim.journey.yaml.scalars import FACTOR_LIMITS
 from journeysim.language import (
     LANGUAGES,
     _,
@@ -29,8 +26,8 @@ from journeysim.language import (
     translate_plural,
     use_language,
 )
-from journeysim.market import OURS
-from journeysim.scenario import Option, Scenario
+from journeysim.market.customers.state import OURS
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
 
 SliderKind = Literal["staff", "delay", "visits", "service_time", "attentive", "extra_wait"]

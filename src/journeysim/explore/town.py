@@ -8,7 +8,8 @@ from typing import Any
 import numpy as np
 
 from journeysim.explore.results import Town
-from journeysim.market import OURS, Projection
+from journeysim.market.customers.state import OURS
+from journeysim.market.projection.replication import Projection
 
 _TOWN_PEOPLE = 128
 _STORY_IDS = 10**7

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_plural
-from journeysim.tables import CountGrid
+from journeysim.tables.grids.count_tables import CountGrid
 from journeysim.utils.units import WEEKDAYS, format_time
 
 

@@ -9,7 +9,9 @@ from journeysim.errors import suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import join_with_commas, lazy_format
-from journeysim.tables import DataFileError, match_team_groups, normalise_name
+from journeysim.tables.column_names import normalise_name
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.roster_teams import match_team_groups
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer import amount, format_currency, format_signed
+from journeysim.answer.metric_columns import amount, format_currency
+from journeysim.answer.wording.figures import format_signed
 from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.review.summary import describe_limitations, describe_trust_levels
 from journeysim.search import BranchRanking, Offer, Spread

@@ -23,7 +23,9 @@ from journeysim.calibration import (
     over_days,
 )
 from journeysim.errors import format_command
-from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
+from journeysim.journey.checks.day_texts import describe_day_term, format_date_range
+from journeysim.journey.schema.limitations import LIMITATION_TEXTS, Limitation
+from journeysim.journey.yaml.scalars import TRUST_TEXTS
 from journeysim.language import (
     _,
     contains_message,
@@ -36,7 +38,9 @@ from journeysim.language import (
 )
 from journeysim.review.summary import describe_edit_conflicts, format_dated_change
 from journeysim.statistics import Estimate
-from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
+from journeysim.tables.logs.cleaning import QualityFinding
+from journeysim.tables.logs.ticket_files import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE
+from journeysim.tables.timestamps import UTC_NOTE
 from journeysim.utils.text_tables import DataTable, truncate, wrap_text
 from journeysim.utils.units import FloatArray
 

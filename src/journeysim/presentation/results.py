@@ -8,10 +8,13 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from journeysim import report
-from journeysim.answer import NPV, Run, serialise_difference, serialise_estimate
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.results import serialise_difference, serialise_estimate
+from journeysim.answer.run_result import Run
 from journeysim.calibration import CaseVerdict, FittedMaps
 from journeysim.calibration.churn.customers import CustomerFit
-from journeysim.journey import join_path, to_current_path
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.language import Language, translate_lazy, use_language
 from journeysim.language.python_terms import name_arguments
 from journeysim.metric_table import to_current_metric

@@ -10,30 +10,26 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from journeysim.answer import (
+from journeysim.answer.decision.assessment import find_payoff
+from journeysim.answer.decision.records import Terms
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.metric_columns import (
     MISSING_CELL,
-    NPV,
     MetricColumn,
-    Scorecard,
-    Terms,
     amount,
     choose_decimals,
     choose_money_unit,
-    describe_simulated_days,
     format_difference,
-    format_exclusion,
     format_number,
-    format_range_heading,
-    format_signed,
-    list_map_warnings,
-    phrase_findings,
-    warn_few_replications,
 )
-from journeysim.answer.decision.assessment import find_payoff
-from journeysim.answer.remarks import format_horizon
+from journeysim.answer.recommendation import describe_simulated_days, list_map_warnings
+from journeysim.answer.remarks import format_horizon, warn_few_replications
 from journeysim.answer.tables.bases import explain_bases
+from journeysim.answer.wording.figures import format_exclusion, format_range_heading, format_signed
+from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
-from journeysim.journey import to_current_path
+from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.language import (
     _,
     get_language,
@@ -45,7 +41,7 @@ from journeysim.language import (
 )
 from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import METRICS
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.search import (
     End,
     Gain,

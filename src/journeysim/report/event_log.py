@@ -10,16 +10,16 @@ from functools import cached_property
 
 import polars as pl
 
-from journeysim.answer import Run
 from journeysim.answer.replay import locate_run
-from journeysim.branch import UNSERVED_OUTCOME_NAMES
+from journeysim.answer.run_result import Run
+from journeysim.branch.model.plan import UNSERVED_OUTCOME_NAMES
 from journeysim.errors import InputError, Problem, format_command, suggest_name
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import lazy_format
-from journeysim.market import OURS
-from journeysim.running import RunFolder, add_missing_step_columns
-from journeysim.scenario import Option
-from journeysim.scenario.scenario import resolve_option_name
+from journeysim.market.customers.state import OURS
+from journeysim.running.older_runs import add_missing_step_columns
+from journeysim.running.store import RunFolder
+from journeysim.scenario.scenario import Option, resolve_option_name
 from journeysim.utils.units import MINUTES_PER_DAY
 
 

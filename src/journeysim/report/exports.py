@@ -16,8 +16,9 @@ from xml.sax.saxutils import quoteattr
 
 import polars as pl
 
-from journeysim.answer import MetricKey, OptionResult, Run, VariantComparison
+from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.names import TableName
+from journeysim.answer.run_result import Run
 from journeysim.answer.tables.by_name import (
     RECORD_TABLES,
     REPLAYED_TABLES,
@@ -26,9 +27,10 @@ from journeysim.answer.tables.by_name import (
     check_table_name,
     refuse_table,
 )
-from journeysim.branch import visits_from_steps
+from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.branch.engines.steps import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.metric_table import add_metric_names
 from journeysim.report.event_log import (
@@ -44,8 +46,8 @@ from journeysim.report.event_log import (
     scan_steps,
 )
 from journeysim.roster.tables import build_roster_table
-from journeysim.scenario import Option
-from journeysim.tables import write_csv
+from journeysim.scenario.scenario import Option
+from journeysim.tables.csv_files import write_csv
 from journeysim.utils.files import make_folder, replace_atomically
 
 EXPORTS_FOLDER = "exports"

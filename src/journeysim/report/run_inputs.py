@@ -8,7 +8,8 @@ from typing import ParamSpec, TypeVar
 
 import polars as pl
 
-from journeysim.answer import Run, VariantComparison
+from journeysim.answer.run_result import Run
+from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.language import Language, get_language, use_language
 from journeysim.language.illustration import describe_guesses
 from journeysim.metric_table import METRICS, suggest_metric

@@ -29,7 +29,7 @@ from matplotlib.lines import Line2D
 from matplotlib.text import Text
 from matplotlib.ticker import Formatter
 
-from journeysim.answer import Run
+from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
 from journeysim.language import lazy_format, translate_name
 from journeysim.language.illustration import describe_guesses
@@ -37,7 +37,7 @@ from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_targe
 from journeysim.report.fonts import list_font_families
 from journeysim.report.run_inputs import select_table
 from journeysim.report.style import COLOURS, OwnFigure, quiet_style, use_own_style
-from journeysim.tables import to_polars
+from journeysim.tables.rows import to_polars
 from journeysim.utils.files import make_folder, write_atomically
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS

@@ -21,7 +21,7 @@ import numpy as np
 import polars as pl
 
 from journeysim import compiled
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.calibration.estimation.change_points import ChangePoint
 from journeysim.review.month_causes import (
     UNUSUAL_DAY_THRESHOLD,

@@ -45,7 +45,10 @@ from journeysim.calibration.validation.prediction import (
 )
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, suggest_name
-from journeysim.journey import Limitation, Trust, load_journey, read_document
+from journeysim.journey.load import load_journey
+from journeysim.journey.schema.limitations import Limitation
+from journeysim.journey.yaml.reader import read_document
+from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
 from journeysim.review.month_causes import CauseKind, ReviewMonth, to_minute_columns
@@ -60,10 +63,12 @@ from journeysim.review.realised_effects import (
     evaluate_changes,
     find_implemented_options,
 )
-from journeysim.running import open_pool
-from journeysim.scenario import to_yaml
-from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
-from journeysim.utils.files import write_json
+from journeysim.running.processes import open_pool
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.column_names import CUSTOM_NAMES_FILE
+from journeysim.tables.logs.branches import BranchRows, split_by_branch
+from journeysim.tables.logs.cleaning import QualityFinding
+from journeysim.utils.files import to_yaml, write_json
 from journeysim.utils.text_tables import DataTable
 
 T = TypeVar("T")

@@ -21,7 +21,7 @@ from journeysim.calibration.estimation.change_points import (
     find_change_point,
 )
 from journeysim.review.month_causes import MIN_REPORTED_DAYS, ReviewMonth
-from journeysim.tables import CLOSURE_THRESHOLD
+from journeysim.tables.logs.branches import CLOSURE_THRESHOLD
 
 _MIN_OTHER_BRANCHES = 2
 """Minimum number of peers for a comparison. With only two branches, either could be the one that changed."""

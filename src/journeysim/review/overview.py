@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 
-from journeysim.journey import format_date_range
+from journeysim.journey.checks.day_texts import format_date_range
 from journeysim.language import (
     _,
     get_language,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from journeysim.answer import format_signed
+from journeysim.answer.wording.figures import format_signed
 from journeysim.language import _, get_language
 from journeysim.pages.templates import load_template
 from journeysim.review.bank_month import EffectSummary, load_month_summary

@@ -21,15 +21,12 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, Run, Scorecard
-from journeysim.branch import (
-    DrawId,
-    RandomStreams,
-    ServerSchedule,
-    list_open_days,
-    plan_day,
-    simulate_replication,
-)
+from journeysim.answer.estimates.comparison import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.run_result import Run
+from journeysim.branch.model.day_plan import ServerSchedule, list_open_days, plan_day
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
+from journeysim.branch.simulate import simulate_replication
 from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS
 from journeysim.calibration.estimation.fit import fit_branch
 from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder, is_bank_folder
@@ -39,22 +36,17 @@ from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_
 from journeysim.calibration.validation.backtest import build_recorded_arrivals
 from journeysim.calibration.validation.log_kinds import CleanedRecords
 from journeysim.errors import InputError
-from journeysim.journey import (
-    Journey,
-    StepFunction,
-    build_journey,
-    build_replay_journey,
-    get_step_value,
-    load_journey,
-    read_document,
-    split_path,
-    use_recorded_days,
-    use_typical_days,
-)
+from journeysim.journey.calendar.days import StepFunction, get_step_value
+from journeysim.journey.load import build_journey, load_journey
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.other_forms import gather_changes
+from journeysim.journey.schema.patches import split_path
+from journeysim.journey.schema.recorded_days import build_replay_journey, use_recorded_days, use_typical_days
+from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
-from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
-from journeysim.scenario import ALL_BRANCHES, load_scenario
+from journeysim.market.money import compute_discount_factors
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.scenario_loader import ALL_BRANCHES, load_scenario
 from journeysim.utils.files import make_folder, write_json
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
 

@@ -6,10 +6,13 @@ import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from journeysim.answer import choose_money_unit, format_money, format_signed
+from journeysim.answer.metric_columns import choose_money_unit, format_money
+from journeysim.answer.wording.figures import format_signed
 from journeysim.calibration import ChangePoint, MapMerge
 from journeysim.errors import format_command
-from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
+from journeysim.journey.checks.day_texts import format_date_range
+from journeysim.journey.schema.limitations import LIMITATION_TEXTS, Limitation
+from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
 from journeysim.language import (
     _,
     gettext_noop,

@@ -13,7 +13,7 @@
 `staff` and its arguments are public as part of `journeysim.search`.
 """
 
-from journeysim.journey import RosterViolation
+from journeysim.journey.checks.duties import RosterViolation
 from journeysim.roster.curves import ExtraShift, propose_extra_shifts
 from journeysim.roster.roster_problem import Illness, RosterPlan, Staffing
 from journeysim.roster.search import staff

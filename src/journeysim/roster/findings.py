@@ -6,9 +6,8 @@ from collections.abc import Iterator
 from datetime import date
 from typing import Final, Literal
 
-from journeysim.answer import Finding
-from journeysim.answer.decision.records import Count, EnteredMoney, Share
-from journeysim.journey import format_span
+from journeysim.answer.decision.records import Count, EnteredMoney, Finding, Share
+from journeysim.journey.calendar.days import format_span
 from journeysim.roster.roster_problem import TODAY, RosterPlan, Staffing
 
 

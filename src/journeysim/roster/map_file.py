@@ -10,21 +10,14 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError
-from journeysim.journey import (
-    Journey,
-    RosterFile,
-    StaffGroup,
-    choose_like,
-    is_by_day,
-    is_roster_unchanged,
-    parse_day_terms,
-    parse_journey,
-    read_document,
-    respell_text,
-    split_path,
-    to_day_keys,
-    to_short_map,
-)
+from journeysim.journey.calendar.days import is_by_day, parse_day_terms
+from journeysim.journey.load import parse_journey
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import split_path
+from journeysim.journey.schema.recorded_days import is_roster_unchanged
+from journeysim.journey.schema.servers import RosterFile, StaffGroup
+from journeysim.journey.schema.shift_work import to_day_keys
+from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.editor import (
     compose,
     find_last_node,
@@ -32,6 +25,8 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     replace_spans,
 )
+from journeysim.journey.yaml.reader import read_document
+from journeysim.journey.yaml.spelling import choose_like, respell_text
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.units import WEEKDAYS, format_time
 

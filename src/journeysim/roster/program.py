@@ -20,7 +20,7 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.errors import JourneySimError
-from journeysim.journey import RosterViolation
+from journeysim.journey.checks.duties import RosterViolation
 from journeysim.roster.curves import StaffingCurves
 from journeysim.roster.roster_problem import NamedWorker, RosterPlan, RosterProblem, ShiftAssignments
 from journeysim.roster.shifts import SATURDAY, PlannedShift, Roster, is_late_shift

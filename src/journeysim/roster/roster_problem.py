@@ -17,26 +17,27 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.answer import Run, serialise_estimate
-from journeysim.branch import compute_weekly_paid_hours
+from journeysim.answer.estimates.results import serialise_estimate
+from journeysim.answer.run_result import Run
+from journeysim.branch.model.day_plan import compute_weekly_paid_hours
 from journeysim.errors import InputError, suggest_name
-from journeysim.journey import (
+from journeysim.hints import HintsAtNames
+from journeysim.journey.calendar.days import parse_weekdays
+from journeysim.journey.checks.duties import (
     MAX_WORKDAYS_PER_WEEK,
     DailyWork,
-    Journey,
     RosterViolation,
-    Span,
     WorkByName,
     collect_work_by_name,
     compute_unplanned_hours,
     compute_work_due,
     find_rostered_dates,
     find_week_start,
-    join_path,
     list_daily_work,
-    parse_weekdays,
-    to_former_data,
 )
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
 from journeysim.roster.shifts import (
@@ -51,6 +52,7 @@ from journeysim.roster.shifts import (
 )
 from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.results import PlottedResult
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
@@ -392,7 +394,7 @@ TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
 
 
 @dataclass(frozen=True, repr=False)
-class Staffing(PlottedResult):
+class Staffing(PlottedResult, HintsAtNames):
     """The cheapest staff schedule found, as returned by `staff`.
 
     Parameters

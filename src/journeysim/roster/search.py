@@ -13,20 +13,16 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.answer import run_scenario
-from journeysim.branch import OpenDay, list_open_days
+from journeysim.answer.finished_run import run_scenario
+from journeysim.branch.model.day_plan import OpenDay, list_open_days
 from journeysim.errors import Problem, raise_if_problems, suggest_name
-from journeysim.journey import (
-    Journey,
-    accept_either_name,
-    describe_weekdays,
-    find_roster_violations,
-    find_skippable_touchpoints,
-    find_week_start,
-    format_day_key,
-    join_path,
-    merge_overlapping_sets,
-)
+from journeysim.journey.checks.day_texts import describe_weekdays, format_day_key
+from journeysim.journey.checks.duties import find_roster_violations, find_week_start
+from journeysim.journey.checks.workload import merge_overlapping_sets
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
+from journeysim.journey.yaml.spelling import accept_either_name
 from journeysim.language import (
     Language,
     _,
@@ -74,8 +70,9 @@ from journeysim.roster.targets import (
     find_serving_groups,
     resolve_targets,
 )
-from journeysim.running import DEFAULT_EXECUTION, Execution
-from journeysim.scenario import Option, Scenario, derive_fresh_seed, what_if
+from journeysim.running.execution import DEFAULT_EXECUTION, Execution
+from journeysim.scenario.scenario import Option, Scenario, derive_fresh_seed
+from journeysim.scenario.scenario_loader import what_if
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.utils.units import FloatArray
 

@@ -16,20 +16,14 @@ from typing import Any, TypeVar
 
 import numpy as np
 
-from journeysim.branch import plan_day
+from journeysim.branch.model.day_plan import plan_day
 from journeysim.errors import InputError
-from journeysim.journey import (
-    Journey,
-    Span,
-    format_map_duration,
-    format_span,
-    format_weekdays_key,
-    get_day_keys,
-    get_required_break_min,
-    is_weekday_term,
-    parse_day_terms,
-    parse_duration_option,
-)
+from journeysim.journey.calendar.days import format_span, get_day_keys, is_weekday_term, parse_day_terms
+from journeysim.journey.checks.day_texts import format_weekdays_key
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.shift_work import get_required_break_min
+from journeysim.journey.yaml.scalars import format_map_duration, parse_duration_option
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, to_ticks
 
 _BREAK_THRESHOLD_MIN = 360

@@ -7,17 +7,16 @@ from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
 
-from journeysim.answer import Terms, list_map_warnings, phrase_findings
-from journeysim.answer.recommendation import for_a_year
+from journeysim.answer.decision.records import Terms
+from journeysim.answer.recommendation import for_a_year, list_map_warnings
 from journeysim.answer.remarks import format_horizon
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
+from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
-from journeysim.journey import (
-    Journey,
-    format_day_key,
-    format_span,
-    list_queue_rules,
-)
+from journeysim.journey.calendar.days import format_span
+from journeysim.journey.checks.day_texts import format_day_key
+from journeysim.journey.checks.queue_rules import list_queue_rules
+from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     _,
     get_language,
@@ -34,7 +33,7 @@ from journeysim.roster.map_file import write_shifts
 from journeysim.roster.roster_problem import Staffing
 from journeysim.roster.search import DEFAULT_REPLICATIONS
 from journeysim.roster.wall_page import write_weekly_roster
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.utils.units import format_duration
 

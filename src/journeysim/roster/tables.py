@@ -8,18 +8,10 @@ from itertools import pairwise
 
 import polars as pl
 
-from journeysim.answer import Run
-from journeysim.journey import (
-    DailyWork,
-    Duties,
-    Duty,
-    StepFunction,
-    find_typical_duties,
-    format_days_heading,
-    get_step_value,
-    is_weekday_term,
-)
-from journeysim.journey.checks.duties import add_closed_workdays
+from journeysim.answer.run_result import Run
+from journeysim.journey.calendar.days import StepFunction, get_step_value, is_weekday_term
+from journeysim.journey.checks.day_texts import format_days_heading
+from journeysim.journey.checks.duties import DailyWork, Duties, Duty, add_closed_workdays, find_typical_duties
 from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
 from journeysim.language import (
     _,
@@ -27,7 +19,7 @@ from journeysim.language import (
     translate_lazy,
 )
 from journeysim.roster.week import RosterWeek, build_roster_week, format_roster_day
-from journeysim.scenario import Option
+from journeysim.scenario.scenario import Option
 from journeysim.utils.units import MINUTES_PER_DAY, format_end_time, format_time
 
 _ROSTER_DAYS = 28

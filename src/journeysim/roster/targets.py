@@ -7,13 +7,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
-from journeysim.journey import (
-    Journey,
-    find_skippable_touchpoints,
-    find_steps_without_wait,
-    join_path,
-    parse_duration_option,
-)
+from journeysim.journey.checks.conversations import find_steps_without_wait
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
+from journeysim.journey.yaml.scalars import parse_duration_option
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.statistics import Estimate
 

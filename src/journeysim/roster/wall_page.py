@@ -12,15 +12,10 @@ from pathlib import Path
 
 from xlsxwriter import Workbook
 
-from journeysim.journey import (
-    Journey,
-    Span,
-    describe_violations,
-    find_roster_violations,
-    get_holiday_name,
-    is_weekday_term,
-    parse_day_terms,
-)
+from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
+from journeysim.journey.calendar.public_holidays import get_holiday_name
+from journeysim.journey.checks.duties import describe_violations, find_roster_violations
+from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     Language,
     _,
@@ -30,6 +25,7 @@ from journeysim.language import (
 )
 from journeysim.pages.templates import load_template
 from journeysim.roster.week import RosteredPerson, RosterWeek, build_roster_week, format_roster_day
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.files import write_atomically
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.units import MINUTES_PER_DAY

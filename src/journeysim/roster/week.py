@@ -6,11 +6,8 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from journeysim.errors import InputError
-from journeysim.journey import (
-    DailyWork,
-    Journey,
-    list_daily_work,
-)
+from journeysim.journey.checks.duties import DailyWork, list_daily_work
+from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     _,
 )

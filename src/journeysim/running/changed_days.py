@@ -10,9 +10,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from journeysim.branch import plan_day
-from journeysim.journey import Journey, parse_day_terms
-from journeysim.scenario import Option, Scenario
+from journeysim.branch.model.day_plan import plan_day
+from journeysim.journey.calendar.days import parse_day_terms
+from journeysim.journey.schema.model import Journey
+from journeysim.scenario.scenario import Option, Scenario
 
 _MAX_CHANGED_SHARE = 2 / 3
 """If an option changes more than this share of the open days, the mean over all days is adequate."""

@@ -23,7 +23,7 @@ import cloudpickle
 
 from journeysim.errors import ClusterUnavailableError, InputError, Problem
 from journeysim.language import join_messages, lazy_format
-from journeysim.scenario import RESULTS
+from journeysim.scenario.resolved import RESULTS
 
 P = ParamSpec("P")
 T = TypeVar("T")

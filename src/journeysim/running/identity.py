@@ -6,9 +6,10 @@ import hashlib
 from collections.abc import Mapping
 from datetime import date, timedelta
 
-from journeysim.branch import list_warm_up_days
-from journeysim.journey import is_public_holiday, is_working_day, is_working_weekend
-from journeysim.scenario import Option, Scenario, compute_run_id
+from journeysim.branch.cases.warm_up import list_warm_up_days
+from journeysim.journey.calendar.public_holidays import is_public_holiday, is_working_day, is_working_weekend
+from journeysim.scenario.resolved import compute_run_id
+from journeysim.scenario.scenario import Option, Scenario
 
 _MONTH = timedelta(days=31)
 _MARKET_MARGIN = 60 * _MONTH

@@ -17,20 +17,20 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from journeysim.branch import split_kind
-from journeysim.journey import Journey
+from journeysim.branch.model.day_kinds import split_kind
+from journeysim.journey.schema.model import Journey
 from journeysim.running.changed_days import find_changed_days, group_set_names_by_date
 from journeysim.running.identity import digest_holidays
 from journeysim.running.store import get_package_versions
 from journeysim.running.tasks import AnyTask, MarketTask
-from journeysim.scenario import (
+from journeysim.scenario.resolved import (
+    ANSWER_KEYS,
     KEYS_EXCLUDED_FROM_ID,
-    Option,
-    Scenario,
+    DataFileCollector,
     compute_run_id,
     drop_display_keys,
 )
-from journeysim.scenario.resolved import ANSWER_KEYS, DataFileCollector
+from journeysim.scenario.scenario import Option, Scenario
 
 _NOT_SHARED = KEYS_EXCLUDED_FROM_ID | {"scenario", "description", *ANSWER_KEYS, "baseline", "options"}
 _NOT_SIMULATED = frozenset({"description", "compare_only", "cost_per_year", "cost_once"})

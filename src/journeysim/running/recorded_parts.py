@@ -18,8 +18,8 @@ from datetime import date
 import numpy as np
 import polars as pl
 
-from journeysim.branch import Metric
-from journeysim.scenario import Scenario
+from journeysim.branch.metrics import Metric
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.units import FloatArray
 
 MIN_JACKKNIFE_DAYS = 4

@@ -8,10 +8,11 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.branch import OwnRules
+from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.running.outcome import RunData, get_run_header
 from journeysim.running.store import Chunk, RunFolder, find_missing_replications, open_run_folder
-from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS, format_folder_name, format_rules_source
+from journeysim.scenario.custom_code import format_rules_source
+from journeysim.scenario.resolved import CUSTOM_RULES_FILE, RESULTS, format_folder_name
 from journeysim.utils.files import check_writable_folder, make_folder, make_write_error
 
 

@@ -22,9 +22,9 @@ from typing import Any
 import polars as pl
 from pydantic import TypeAdapter
 
-from journeysim.branch import ENGINES
+from journeysim.branch.simulate import ENGINES
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
-from journeysim.journey import to_former_data
+from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import lazy_format
 from journeysim.running.identity import add_holidays, identify_run
 from journeysim.running.store import (
@@ -35,7 +35,8 @@ from journeysim.running.store import (
     describe_passed_run,
     hold_free_folder,
 )
-from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
+from journeysim.scenario.resolved import RESULTS, compute_run_id, format_folder_name
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.files import make_folder, write_atomically, write_json
 
 _FORMAT = 1

@@ -10,14 +10,14 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from journeysim.branch import (
-    OwnRules,
+from journeysim.branch.engines.custom_processes import (
     Processes,
     UserProcess,
     format_processes_source,
     get_processes,
     name_process,
 )
+from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.errors import InputError, JourneySimError
 from journeysim.scenario.effects import describe_inert_option
 from journeysim.scenario.scenario import Scenario

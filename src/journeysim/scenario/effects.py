@@ -14,20 +14,15 @@ from typing import Any
 from pydantic import BaseModel
 
 from journeysim.errors import Problem
-from journeysim.experience import ExperienceRules
-from journeysim.journey import (
-    REMOVE,
-    Document,
-    Journey,
-    Loc,
-    Patch,
-    Segment,
-    format_loc,
-    get_nested,
-    make_problem,
-)
+from journeysim.experience.parameters import ExperienceRules
+from journeysim.journey.schema.model import Journey, Segment
+from journeysim.journey.schema.patches import REMOVE, Patch
+from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested
 from journeysim.language import contains_message, gettext_noop, join_names, lazy_format
-from journeysim.market import NPV_MONTHS, OURS, Market, add_months
+from journeysim.market.customers.state import OURS
+from journeysim.market.money import NPV_MONTHS
+from journeysim.market.settings import Market, add_months
 from journeysim.scenario.grid import is_grid_name
 from journeysim.scenario.key_uses import (
     DESCRIPTIVE,

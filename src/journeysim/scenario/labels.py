@@ -6,7 +6,8 @@ import copy
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, cast
 
-from journeysim.journey import Journey, get_nested
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.reader import get_nested
 from journeysim.language import MapLanguage, Wording
 
 

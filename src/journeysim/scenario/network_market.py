@@ -10,17 +10,16 @@ from functools import cached_property
 import numpy as np
 
 from journeysim.errors import Problem, suggest_name
-from journeysim.journey import Document, Journey, Loc, make_problem
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.yaml.reader import Document, Loc
 from journeysim.language import lazy_format
-from journeysim.market import (
-    OUR_BANK_NAME,
-    EdgeList,
-    MarketFile,
-    Network,
-    NetworkForm,
-    RivalFile,
-    read_edge_list,
-)
+from journeysim.market.network.edge_list import EdgeList
+from journeysim.market.network.files import read_edge_list
+from journeysim.market.network.graph import Network
+from journeysim.market.network.schema import NetworkForm
+from journeysim.market.projection.records import OUR_BANK_NAME
+from journeysim.market.settings import MarketFile, RivalFile
 from journeysim.utils.units import IntArray
 
 _NETWORK_LOC: Loc = ("market", "network")

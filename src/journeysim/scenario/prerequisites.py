@@ -13,22 +13,14 @@ from functools import lru_cache
 from itertools import product
 from typing import Any
 
-from journeysim.experience import SELF_SERVICE_CHANNELS
-from journeysim.experience.perception import find_notices
-from journeysim.journey import (
-    Journey,
-    Loc,
-    Queue,
-    Touchpoint,
-    find_bypassed_queues,
-    find_steps_without_wait,
-    get_nested,
-)
+from journeysim.experience.perception import SELF_SERVICE_CHANNELS, find_notices
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
+from journeysim.journey.checks.conversations import find_bypassed_queues, find_steps_without_wait
 from journeysim.journey.checks.routes import find_all_targets
-from journeysim.journey.schema.model import PHONE_CHANNELS
+from journeysim.journey.schema.model import PHONE_CHANNELS, Journey
 from journeysim.journey.schema.servers import RosterFile
-from journeysim.journey.schema.touchpoints import LEAVE, find_reachable_nodes
+from journeysim.journey.schema.touchpoints import LEAVE, Queue, Touchpoint, find_reachable_nodes
+from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import gettext_noop
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
 

@@ -9,19 +9,16 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, preview_value
-from journeysim.journey import (
-    MAX_COUNT,
-    Document,
-    Journey,
-    Patch,
-    build_patches,
-    require_unedited,
-    to_plain_data,
-    to_short_map,
-)
+from journeysim.journey.load import require_unedited
+from journeysim.journey.schema.changes import build_patches
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import Patch, to_plain_data
+from journeysim.journey.schema.sketch import to_short_map
+from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.scalars import MAX_COUNT
 from journeysim.language import lazy_format
-from journeysim.market import attach_networks
-from journeysim.tables import normalise_text
+from journeysim.market.network.conversion import attach_networks
+from journeysim.tables.plain_text import normalise_text
 
 Changes = Mapping[str, Any] | Iterable[str]
 """Changes for all options: new values by path, or ``PATH=VALUE`` strings as for ``--set``."""

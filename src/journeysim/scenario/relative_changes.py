@@ -10,9 +10,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from journeysim.errors import InputError
-from journeysim.journey import Patch, apply_patches, get_nested
-from journeysim.market import Behaviour, LoadedBehaviour
-from journeysim.market.parameters.behaviour import RelativeChange, find_upper_limit
+from journeysim.journey.patching.documents import apply_patches
+from journeysim.journey.schema.patches import Patch
+from journeysim.journey.yaml.reader import get_nested
+from journeysim.market.parameters.behaviour import Behaviour, RelativeChange, find_upper_limit
+from journeysim.market.parameters.presets import LoadedBehaviour
 from journeysim.market.parameters.uncertainty import REPUTATION_WEIGHT
 
 _COMPLAIN, REMAINING_SHARE = "complaints.complain", "complaints.grumble"

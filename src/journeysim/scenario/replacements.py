@@ -13,12 +13,15 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel, ValidationError
 
 from journeysim.errors import InputError, preview_value
-from journeysim.journey import Distribution, Document, Journey, Loc, build_journey, get_step_value, join_path
-from journeysim.journey.calendar.days import parse_weekdays
+from journeysim.journey.calendar.days import get_step_value, parse_weekdays
+from journeysim.journey.load import build_journey
+from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import find_model
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.sketch import DEFAULT_CV
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import get_entries, get_nested
+from journeysim.journey.yaml.reader import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import lazy_format
 from journeysim.utils.units import format_end_time

@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
-from journeysim.journey import Document, FilePosition, Journey, NodePosition, adopt_names
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.reader import Document, FilePosition, NodePosition, adopt_names
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource, require_unedited_maps
 from journeysim.scenario.scenario_loader import (
@@ -44,7 +45,7 @@ def apply_arguments(
         if scenario.baseline_option.market is None:
             hint = 'use days, or add one with market={"customers": 12000}'
             raise InputError.at("months", "a horizon in months needs a market", "", hint)
-        return _add_changes(scenario, {"market.months": settings["months"]})
+        return add_changes(scenario, {"market.months": settings["months"]})
     if isinstance(file := settings.get("behaviour"), str | Path) and Path(file).is_file():
         settings = {**settings, "behaviour": Path(file).resolve()}  # else it would be sought beside the map
     changes, settings = settings.get("set", ()), {key: settings[key] for key in settings if key != "set"}
@@ -118,7 +119,7 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any], changes: 
     return _reload(scenario, replace(source, document=document, file=file))
 
 
-def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
+def add_changes(scenario: Scenario, changes: Changes) -> Scenario:
     """Reload a scenario with extra changes that apply to all what-if options.
 
     See `Scenario.patched`.
@@ -133,9 +134,6 @@ def _extend_source(source: ScenarioSource, changes: Changes, argument: str) -> S
     remaining = [change for change in source.changes if parse_change(change).parts not in paths]
     document = replace(source.document, attached=attached)
     return replace(source, document=document, changes=(*remaining, *added))
-
-
-Scenario._add_changes = _add_changes  # the class cannot import the loader, which imports it
 
 
 def _get_source(scenario: Scenario) -> ScenarioSource:

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.journey import format_loc
+from journeysim.journey.yaml.reader import format_loc
 from journeysim.language import gettext_noop
-from journeysim.market import (
+from journeysim.market.parameters.behaviour import Behaviour
+from journeysim.market.parameters.presets import (
     NO_SOURCE,
-    Behaviour,
     LoadedBehaviour,
-    MarketOption,
-    apply_parameter_sample,
     find_parameter_sources,
     load_preset,
 )
@@ -19,10 +17,12 @@ from journeysim.market.parameters.survey import SURVEY_PATH_PREFIX
 from journeysim.market.parameters.uncertainty import (
     PERSUASION,
     UncertainParameter,
+    apply_parameter_sample,
     group_parameters,
     is_in_use,
     list_uncertain_parameters,
 )
+from journeysim.market.settings import MarketOption
 from journeysim.scenario.effects import find_option_effect
 from journeysim.scenario.relative_changes import REMAINING_SHARE
 from journeysim.scenario.scenario import Option, Scenario

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from journeysim.journey import FilePosition, Patch
+from journeysim.journey.schema.patches import Patch
+from journeysim.journey.yaml.reader import FilePosition
 from journeysim.scenario.key_uses import KeyChange, find_unmet_requirement
 from journeysim.scenario.options import OptionMapBuilder
 from journeysim.scenario.replacements import Loss, format_path

@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable
 from contextlib import suppress
 from datetime import date, timedelta
 
-from journeysim.branch import list_open_days, plan_day
-from journeysim.journey import Journey, Loc, parse_day_terms
-from journeysim.journey.calendar.days import is_weekday_term
-from journeysim.market import add_months
+from journeysim.branch.model.day_plan import list_open_days, plan_day
+from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.reader import Loc
+from journeysim.market.settings import add_months
 from journeysim.scenario.scenario import Option
 
 _MAX_MONTHS = 3

@@ -7,11 +7,16 @@ from collections.abc import Iterator, Sequence
 from statistics import fmean
 
 from journeysim.errors import Problem
-from journeysim.journey import BUILT_IN_OUTCOMES, Document, flag_needs_reaching_outcomes, make_problem
+from journeysim.journey.checks.outcomes import flag_needs_reaching_outcomes
+from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
+from journeysim.journey.yaml.reader import Document
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.market import MONTHS_PER_YEAR, OURS, Market, compute_annual_hazard
+from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.state_schema import CustomerState
+from journeysim.market.retention.churn import compute_annual_hazard
 from journeysim.market.retention.states import compute_switching_hazard
+from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.scenario.scenario import Option
 
 NO_ENTRY_HINT = gettext_noop(

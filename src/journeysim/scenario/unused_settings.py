@@ -12,8 +12,10 @@ from typing import Any
 
 from journeysim.errors import Problem
 from journeysim.examples import SHIPPED_DIR
-from journeysim.journey import Journey, Loc, get_nested, make_problem, read_document
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.sketch import complete_map
+from journeysim.journey.yaml.reader import Loc, get_nested, read_document
 from journeysim.language import lazy_format
 from journeysim.scenario.prerequisites import find_idle_settings, is_setting_used
 from journeysim.scenario.scenario import Option, Scenario

@@ -11,11 +11,11 @@ from typing import Any
 
 from journeysim.answer.finished_run import check_arguments
 from journeysim.errors import InputWarning
-from journeysim.journey import Journey
-from journeysim.running import Execution
-from journeysim.scenario import Scenario, apply_arguments
+from journeysim.journey.schema.model import Journey
+from journeysim.running.execution import Execution
 from journeysim.scenario.python_values import Changes
-from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING
+from journeysim.scenario.revisions import apply_arguments
+from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING, Scenario
 
 _VALUES_IGNORED_WARNING = 'vary: the values of a dict are ignored; write a range as "PATH=LOW..HIGH"'
 

@@ -10,18 +10,20 @@ from datetime import date
 from pathlib import Path
 from typing import Any
 
-from journeysim.branch import OwnRules
+from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.errors import InputError
-from journeysim.journey import Journey, use_typical_days
+from journeysim.hints import hint_at_changes
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.recorded_days import use_typical_days
 from journeysim.language import Language
 from journeysim.metric_table import METRICS
 from journeysim.roster import Illness, ShiftRule, Staffing, Target, staff
 from journeysim.roster.search import DEFAULT_CONFIRMATION_RUNS
 from journeysim.roster.shifts import parse_lengths
 from journeysim.roster.targets import parse_target
-from journeysim.running import DEFAULT_EXECUTION, Execution
-from journeysim.scenario import Scenario
+from journeysim.running.execution import DEFAULT_EXECUTION, Execution
 from journeysim.scenario.python_values import Changes
+from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_source
 from journeysim.search.arguments import list_settings, prepare_search
 from journeysim.search.budget import Spending, spend
@@ -29,10 +31,9 @@ from journeysim.search.golden_point import DEFAULT_FRESH, DEFAULT_SCREENING, Gol
 from journeysim.search.kim_nelson import SelectionRule
 from journeysim.search.ranking import usual_metric
 from journeysim.search.selection import Selected, select, usual_lead
-from journeysim.utils.guesses import hint_at_arguments
 
 
-@hint_at_arguments
+@hint_at_changes
 def best(
     scenario: Scenario | str | Path,
     metric: str | None = None,
@@ -78,7 +79,7 @@ def best(
     return select(loaded, metric, rule, rules=rules, execution=execution, language=loaded.spoken(language))
 
 
-@hint_at_arguments
+@hint_at_changes
 def optimise(
     scenario: Scenario | Journey | str | Path,
     budget: float | None = None,
@@ -121,7 +122,7 @@ def optimise(
     )
 
 
-@hint_at_arguments
+@hint_at_changes
 def roster(
     scenario: Scenario | Journey | str | Path,
     targets: Iterable[str | Target] = (),

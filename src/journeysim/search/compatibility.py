@@ -7,10 +7,10 @@ from functools import wraps
 from pathlib import Path
 from typing import Any, TypeVar
 
-from journeysim.journey import format_day_key
+from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.language import Language, _, use_language
 from journeysim.roster.map_file import write_shifts as write_into_map
-from journeysim.scenario import load_scenario
+from journeysim.scenario.scenario_loader import load_scenario
 
 _Answer = TypeVar("_Answer")
 

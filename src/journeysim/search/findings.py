@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
-from journeysim.answer import Exclusion, Finding, Scorecard
 from journeysim.answer.decision.assessment import explain_exclusion
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.search.ranking import sign_of
 
 if TYPE_CHECKING:

@@ -7,17 +7,23 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from journeysim.answer import SERVICE_LEVEL, Run, open_run, run_scenario
+from journeysim.answer.estimates.comparison import SERVICE_LEVEL
+from journeysim.answer.finished_run import open_run, run_scenario
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.description import describe_weakest_steps
 from journeysim.errors import InputError
-from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
+from journeysim.journey.calendar.days import format_span
+from journeysim.journey.checks.day_texts import format_weekdays_key
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.language import _, join_sentences
 from journeysim.roster.targets import find_file_groups, find_serving_groups
-from journeysim.running import Execution
-from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
+from journeysim.running.execution import Execution
+from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.search.ranking import claim_unique_name, reload_scenario
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"

@@ -10,13 +10,18 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.answer import Terms, estimate_customers, phrase_findings
+from journeysim.answer.assumed_customers import estimate_customers
 from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.decision.records import Terms
 from journeysim.answer.wording.figures import format_need
-from journeysim.branch import count_warm_up_days
+from journeysim.answer.wording.sentences import phrase_findings
+from journeysim.branch.cases.warm_up import count_warm_up_days
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
-from journeysim.journey import Document, Journey, join_path, parse_setting
+from journeysim.journey.schema.changes import parse_setting
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.yaml.reader import Document
 from journeysim.language import (
     Language,
     _,
@@ -26,8 +31,9 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.running import Progress
-from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
+from journeysim.running.progress import Progress
+from journeysim.scenario.scenario import Option, Scenario
+from journeysim.scenario.scenario_loader import scenario_from_journey, what_if
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import (

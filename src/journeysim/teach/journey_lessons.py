@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from journeysim.animation import build_animation
-from journeysim.answer import Run
-from journeysim.branch import list_open_days
-from journeysim.journey import Document
+from journeysim.answer.run_result import Run
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.journey.yaml.reader import Document
 from journeysim.language import _, get_language, gettext_noop
 from journeysim.report.drawing import build_slide
-from journeysim.scenario import Option, Scenario
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import Lesson
 from journeysim.teach.progress import ProgressFactory

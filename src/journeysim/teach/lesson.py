@@ -19,7 +19,9 @@ from pydantic import (
     model_validator,
 )
 
-from journeysim.journey import (
+from journeysim.journey.schema.json_schema import to_json_schema
+from journeysim.journey.yaml.keys import Key
+from journeysim.journey.yaml.scalars import (
     Count,
     MapOrFile,
     Name,
@@ -29,13 +31,12 @@ from journeysim.journey import (
     Text,
     TimeOfDay,
     make_value_error,
-    to_json_schema,
 )
-from journeysim.journey.yaml.keys import Key
 from journeysim.language import Language, gettext_noop, lazy_format
-from journeysim.market import MarketFile, PeriodFile, SamplingMethod
+from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.retention.churn import ChurnReason
-from journeysim.scenario import Patches, PatchPath
+from journeysim.market.settings import MarketFile, PeriodFile
+from journeysim.scenario.file_format import Patches, PatchPath
 from journeysim.utils.units import MINUTES_PER_DAY
 
 GAME_PAGE = "lunch"

@@ -16,23 +16,23 @@ from pydantic import ValidationError
 
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.examples import resolve_file
-from journeysim.journey import (
-    CHANGE_KEYS,
+from journeysim.journey.schema.changes import CHANGE_KEYS
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import convert_validation_error, make_problem, sort_problems
+from journeysim.journey.yaml.reader import (
     Document,
     FilePosition,
-    Journey,
     Loc,
     NodePosition,
-    Span,
-    convert_validation_error,
     get_nested,
-    make_problem,
     read_leniently,
-    sort_problems,
 )
 from journeysim.language import LANGUAGES, Language, MapLanguage, gettext_noop, lazy_format
 from journeysim.market.retention.churn import BASE_REASONS
-from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
+from journeysim.scenario.options import resolve_extends
+from journeysim.scenario.scenario import Option, Scenario
+from journeysim.scenario.scenario_loader import scenario_from_document
+from journeysim.tables.cell_dates import Span
 from journeysim.teach.lesson import GAME_PAGE, GameFile, LessonFile, ShowFile
 from journeysim.teach.playback import CASE_METRICS, DAY_METRICS, TOLD_BAD
 from journeysim.utils.units import MINUTES_PER_DAY, format_time

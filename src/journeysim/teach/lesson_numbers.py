@@ -10,12 +10,13 @@ from functools import lru_cache
 from math import inf
 from statistics import median, quantiles
 
-from journeysim.branch import list_open_days
+from journeysim.branch.model.day_plan import list_open_days
 from journeysim.errors import InputError, Problem
-from journeysim.journey import make_problem
+from journeysim.journey.schema.problems import make_problem
 from journeysim.language import join_messages, lazy_format
-from journeysim.running import Progress
-from journeysim.scenario import DEFAULT_FIRST_DAY, Option
+from journeysim.running.progress import Progress
+from journeysim.scenario.file_format import DEFAULT_FIRST_DAY
+from journeysim.scenario.scenario import Option
 from journeysim.teach.lesson import GAME_PAGE, Expected
 from journeysim.teach.lesson_loader import PLACEHOLDER, Lesson, get_page_metrics
 from journeysim.teach.lunch import LunchGame

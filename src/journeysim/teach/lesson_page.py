@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.animation.document import PAGE_FOLDER as ANIMATION_FOLDER
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.pages.assembly import assemble_page
 from journeysim.teach.lesson import GAME_PAGE

@@ -8,9 +8,9 @@ from pathlib import Path
 
 from journeysim.errors import InputError
 from journeysim.examples import resolve_file
-from journeysim.journey import read_leniently
+from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import LANGUAGES, Language, lazy_format
-from journeysim.scenario import load_scenario
+from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.teach.generated_lessons import build_change_scenario, build_game_lesson, generate_lessons
 from journeysim.teach.lesson_loader import (
     Lesson,

@@ -7,7 +7,7 @@ from pathlib import Path
 from journeysim.examples import DEFAULT_MAP, resolve_file
 from journeysim.explore import Explorer
 from journeysim.explore.live import LivePage
-from journeysim.journey import read_leniently
+from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import Language
 from journeysim.teach.lesson_loader import is_lesson
 

@@ -10,12 +10,14 @@ from itertools import combinations_with_replacement
 from math import inf
 from typing import Any, NamedTuple
 
-from journeysim.branch import list_warm_up_days
+from journeysim.branch.cases.warm_up import list_warm_up_days
 from journeysim.errors import InputError
-from journeysim.journey import Journey, StepFunction, get_step_value, join_path
+from journeysim.journey.calendar.days import StepFunction, get_step_value
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.language import lazy_format
-from journeysim.running import Progress
-from journeysim.scenario import Option, Scenario
+from journeysim.running.progress import Progress
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.teach.lesson_loader import Lesson, build_scenario_with_options
 from journeysim.teach.lunch_days import (
     LUNCH_END_MIN,

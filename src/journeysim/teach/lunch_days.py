@@ -10,9 +10,14 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch import UNSERVED_OUTCOMES, OpenDay, RandomStreams, SimulatedDays, simulate_batches
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.plan import UNSERVED_OUTCOMES
+from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.branch.simulate import simulate_batches
 from journeysim.errors import InputError
-from journeysim.journey import Journey, get_step_value
+from journeysim.journey.calendar.days import get_step_value
+from journeysim.journey.schema.model import Journey
 from journeysim.statistics import paired_difference
 from journeysim.teach.playback import REPLICATION
 from journeysim.utils.units import NEVER, BoolArray, FloatArray, IntArray, format_time, to_minutes, to_ticks

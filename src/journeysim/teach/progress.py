@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from journeysim.running import Progress
+from journeysim.running.progress import Progress
 
 ProgressFactory = Callable[[str, str], Progress | None]
 """A function that takes the name and unit of the next task and returns its progress callback."""

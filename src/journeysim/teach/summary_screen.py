@@ -14,9 +14,9 @@ from typing import Any
 
 from pydantic import TypeAdapter, ValidationError
 
-from journeysim.answer import Run
+from journeysim.answer.run_result import Run
 from journeysim.language import LANGUAGES, get_language, use_language
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 
 
 def record_chain(result: Run) -> dict[str, Any]:

@@ -14,15 +14,18 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.answer import Run, get_samples, run
+from journeysim.answer.estimates.compared_run import get_samples
 from journeysim.answer.estimates.results import summarise_options
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
+from journeysim.answer.finished_run import run
+from journeysim.answer.run_result import Run
 from journeysim.errors import StoppedEarly
 from journeysim.language import gettext_noop
-from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.retention.churn import BASE_REASONS
-from journeysim.running import Progress
-from journeysim.scenario import Scenario, compute_run_id
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.running.progress import Progress
+from journeysim.scenario.resolved import compute_run_id
+from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import is_reworded, record_chain

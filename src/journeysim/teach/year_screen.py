@@ -13,7 +13,7 @@ from math import floor, inf, log
 from typing import Any
 
 from journeysim.language import _, translate_plural
-from journeysim.market import MONTHS_PER_YEAR, add_months
+from journeysim.market.settings import MONTHS_PER_YEAR, add_months
 from journeysim.teach.lesson import MAX_GUESSES
 from journeysim.teach.lesson_loader import PLACEHOLDER, Lesson
 from journeysim.teach.lesson_numbers import format_ratio

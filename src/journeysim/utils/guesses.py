@@ -6,63 +6,17 @@ import functools
 import inspect
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, ClassVar, ParamSpec, TypeVar
 
 from journeysim.errors import find_closest_name
+from journeysim.utils.key_index import locate_key
 
 P = ParamSpec("P")
 T = TypeVar("T")
+Guesses = Mapping[str, str]
+"""What to use, and the names that people try instead."""
 
-_NODE_GUESSES = "node nodes ids graph attributes node_attribute node_attributes node_data"
 _TABLE_GUESSES = "df data dataframe to_df to_dataframe to_frame to_polars to_csv table summary results head"
-_ATTRIBUTES = {
-    "journeysim": {
-        "load_journey or load_scenario": "load read read_yaml from_yaml load_yaml load_map Map Branch Model",
-        'load_journey("city-branch") or load_scenario("lunch-hour")': "load_example datasets example",
-        'examples.list_shipped_names("scenarios")': "list_examples",
-        "run": "simulate Simulation Simulator",
-        "run(journey, grid={...})": "sweep batch_run",
-        "the figures in journeysim.report": "plot draw",
-        "open_run": "load_run read_run",
-        "maps_from_log": "fit calibrate",
-        "the searches in journeysim.search": "optimise optimize golden best select roster staff sensitivity",
-    },
-    "Journey": {
-        "journey.run()": "simulate sim",
-        "journey.draw()": "plot show visualise visualize diagram",
-        "journey.set(path, value) or journey.patched({...})": "update replace modify change patch add remove",
-        "journey.to_yaml()": "save dump write",
-        "journeysim.load_journey": "load from_yaml from_dict from_file",
-    },
-    "Scenario": {
-        "journeysim.run(scenario)": "run simulate",
-        "scenario.patched({path: value})": "set update replace modify change",
-        "scenario.baseline_option.journey": "journey map draw plot",
-        "journeysim.what_if(journey, options)": "add_option",
-    },
-    "Run": {
-        "run.summary": "results result stats statistics describe mean kpis confidence_intervals",
-        "run.to_pandas()": "df data dataframe to_df to_dataframe to_frame head",
-        "run.differences": "compare comparison diff",
-        "run.plot()": "show draw chart figure",
-        'run.customers, run.table("retention") or run.table("churn")': "survival retention churn",
-        "run.steps or run.visits": "log events event_log records waits",
-        "run.document": "to_dict",
-        "run.recommendation": "best winner",
-        "journeysim.report.write_report(run, file)": "report to_html",
-        "run.to_excel(file)": "to_xlsx",
-        "journeysim.report.export(run, format, file)": "export to_parquet to_xes",
-    },
-    "VariantComparison": {"comparison.runs": "variants keys items values"},
-    "FittedMaps": {"fitted.journey": "map run draw patched to_yaml save"},
-    "MarketMonth": {"month.node_id or month.node_values(graph, attribute)": _NODE_GUESSES},
-    "Customers": {
-        "customers.person": "customer_id",
-        "customers.node_id or customers.node_values(graph, attribute)": _NODE_GUESSES,
-    },
-}
-"""For the package and its main classes, what to use, and the names that people try instead."""
-
 _ARGUMENTS = {
     "jobs": "n_jobs workers n_workers processes cores threads parallel",
     "replications": "n reps n_reps runs n_runs iterations simulations n_replications samples",
@@ -87,7 +41,7 @@ _ARGUMENTS = {
 """For each argument, the names that people try instead."""
 
 
-def _suggest(name: str, known: Iterable[str], synonyms: Mapping[str, str], place: str) -> str:
+def _suggest(name: str, known: Iterable[str], synonyms: Guesses, place: str) -> str:
     """Return the advice that ends an error message about an unknown name, which may belong in ``place``."""
     if meant := [use for use, guesses in synonyms.items() if name in guesses.split()]:
         return f"use {' or '.join(meant)}"
@@ -101,22 +55,21 @@ class UnknownAttribute:
 
     owner: object
     name: str
+    guesses: Guesses
+    locate: Callable[[str], str]  # says where a key, metric or table of that name is
 
     def to_error(self) -> AttributeError:
         """Return the error to raise. It has no ``name``, from which Python would derive a second hint."""
         return AttributeError(self, name=None)
 
     def __str__(self) -> str:
-        from journeysim.presentation.hints import locate_attribute  # a listed exception to the layers
-
         is_module = inspect.ismodule(self.owner)
         title: str = (self.owner if is_module else type(self.owner)).__name__  # type: ignore[attr-defined]
         subject = f"module {title!r}" if is_module else f"{title!r} object"
-        known, synonyms = dir(self.owner), _ATTRIBUTES.get(title, {})
-        place = locate_attribute(self.owner, self.name)
+        known, place = dir(self.owner), self.locate(self.name)
         if "to_pandas" in known and self.name in _TABLE_GUESSES.split():
             place = "use to_pandas(), or print it"
-        hint = _suggest(self.name, known, synonyms, place)
+        hint = _suggest(self.name, known, self.guesses, place)
         return f"{subject} has no attribute {self.name!r}; {hint or 'dir() lists the attributes'}"
 
     __repr__ = __str__
@@ -128,23 +81,27 @@ class UnknownAttribute:
 class HintsAtAttributes:
     """A mixin that adds a hint to the error for an unknown attribute."""
 
+    _guesses: ClassVar[Guesses] = {}
+
+    def _locate_attribute(self, name: str) -> str:
+        """Return where to find something that has this name but is no attribute, or an empty string."""
+        return locate_key(name)
+
     if not TYPE_CHECKING:  # type checkers would accept every attribute
 
         def __getattr__(self, name: str) -> object:
             if hasattr(type(self), name):
                 return object.__getattribute__(self, name)  # a property failed; raise its own error
-            raise UnknownAttribute(self, name).to_error()
+            raise UnknownAttribute(self, name, self._guesses, self._locate_attribute).to_error()
 
 
-def place_keyword(name: str, known: Iterable[str]) -> str:
-    """Return where a key or metric belongs, if a function with the ``known`` arguments takes changes."""
-    from journeysim.presentation.hints import locate_keyword  # a listed exception to the layers
+def hint_at_arguments(
+    function: Callable[P, T], locate: Callable[[str, str], str] = locate_key
+) -> Callable[P, T]:
+    """Make a function answer an unknown keyword argument with a hint. This adds one frame to the stack.
 
-    return "".join(locate_keyword(name, each) for each in known if each in ("set", "changes"))
-
-
-def hint_at_arguments(function: Callable[P, T]) -> Callable[P, T]:
-    """Make a function answer an unknown keyword argument with a hint. This adds one frame to the stack."""
+    If the function has an argument for changes, ``locate`` says how to pass the keyword's value in it.
+    """
     known = list(inspect.signature(function).parameters)
     synonyms = {name: guesses for name, guesses in _ARGUMENTS.items() if name in known}
 
@@ -152,8 +109,9 @@ def hint_at_arguments(function: Callable[P, T]) -> Callable[P, T]:
     def call(*args: P.args, **kwargs: P.kwargs) -> T:
         for name in kwargs:
             if name not in known:
+                place = "".join(locate(name, each) for each in known if each in ("set", "changes"))
                 advice = (
-                    _suggest(name, known, synonyms, place_keyword(name, known))
+                    _suggest(name, known, synonyms, place)
                     or f"it takes {', '.join(known).removeprefix('self, ')}"
                 )
                 raise TypeError(

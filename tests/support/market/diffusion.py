@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled.binding import PersonArray
 from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth import StoryAudience

@@ -7,7 +7,7 @@ import polars as pl
 
 from journeysim.calibration import fit_customers
 from journeysim.calibration.churn.customers import CustomerFit
-from journeysim.market import load_behaviour
+from journeysim.market.parameters.presets import load_behaviour
 from journeysim.market.retention.tenure import TenureCurve
 from journeysim.utils.units import FloatArray
 

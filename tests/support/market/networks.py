@@ -9,7 +9,7 @@ import numpy as np
 from scipy import sparse
 
 from journeysim import compiled
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.network.graph import Network, build_network_from_pairs
 from journeysim.market.word_of_mouth import StoryAudience, relay_stories
 

@@ -18,13 +18,14 @@ from journeysim.answer.estimates.effects import (
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.journey import Journey, get_required_break_min
 from journeysim.journey.checks.own_shifts import (
     count_staff_outside_hours,
     list_groups_with_own_shifts,
     sum_over_date,
 )
-from journeysim.scenario import Option
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.shift_work import get_required_break_min
+from journeysim.scenario.scenario import Option
 from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _TURNED_AWAY = "rejected_fraction"

@@ -8,10 +8,11 @@ from itertools import pairwise
 
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.branch import compute_daily_staff_cost
-from journeysim.journey import Journey
-from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
-from journeysim.scenario import Option
+from journeysim.branch.model.day_plan import compute_daily_staff_cost
+from journeysim.journey.schema.model import Journey
+from journeysim.market.customers.state import OURS
+from journeysim.market.settings import MONTHS_PER_YEAR, MarketBranch, add_months
+from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
 
 _PAY_CHECK_YEARS = 2

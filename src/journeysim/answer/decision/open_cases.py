@@ -14,8 +14,8 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.journey import join_path
-from journeysim.scenario import Scenario, list_journeys
+from journeysim.journey.schema.patches import join_path
+from journeysim.scenario.scenario import Scenario, list_journeys
 
 _MIN_PEAK_DAYS, _MIN_PEAK_FILES = 2, 5
 """Assumption: a backlog of under 2 days' work, or of under 5 files, is ordinary fluctuation."""

@@ -10,8 +10,8 @@ import polars as pl
 
 from journeysim.answer.decision.records import Finding, Money
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.market import OURS
-from journeysim.running import RunData
+from journeysim.market.customers.state import OURS
+from journeysim.running.outcome import RunData
 
 _SMALLEST_SAVING = 0.5
 """Daily amount below which the answer would print a saving of 0."""

@@ -14,9 +14,9 @@ from journeysim.answer.estimates.effects import MetricEffect
 from journeysim.answer.estimates.scorecard import Exclusion
 from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
 from journeysim.answer.estimates.workloads import Levels
-from journeysim.journey import to_former_path
+from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import LazyMessage
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import finite_or_none
 
 if TYPE_CHECKING:

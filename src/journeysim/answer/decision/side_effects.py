@@ -14,9 +14,9 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.branch import compare_slots
-from journeysim.market import OURS
-from journeysim.scenario import Option
+from journeysim.branch.demand.appointments import compare_slots
+from journeysim.market.customers.state import OURS
+from journeysim.scenario.scenario import Option
 
 _MAX_BRIEF_CLOSURE_DAYS = 92
 """Changed opening hours that last less than a quarter are reported as a total instead of per week."""

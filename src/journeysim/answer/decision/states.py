@@ -10,7 +10,7 @@ from journeysim.answer.estimates.comparison import CUSTOMERS
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.parameters.state_schema import CustomerState
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 
 _MAX_DESCRIBED, _MAX_COUNTED = 4, 2
 """The most states whose effects are described, and whose members are given for one option."""

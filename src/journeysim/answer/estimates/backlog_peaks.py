@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import polars as pl
 
-from journeysim.running import RunData
+from journeysim.running.outcome import RunData
 
 
 class BacklogPeak(NamedTuple):

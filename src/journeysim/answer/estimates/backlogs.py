@@ -13,8 +13,10 @@ from journeysim.answer.estimates.comparison import (
     DAYS_TO_SUCCESS,
 )
 from journeysim.answer.estimates.results import MetricKey, OptionResult
-from journeysim.branch import OpenDay, format_exit_name
-from journeysim.journey import Journey, find_overloads as find_planned_overloads
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.funnel import format_exit_name
+from journeysim.journey.checks.workload import find_overloads as find_planned_overloads
+from journeysim.journey.schema.model import Journey
 
 DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION, "turnaround_days_mean")
 _MIN_GROWTH = 0.02

@@ -17,7 +17,7 @@ import numpy as np
 from journeysim.answer.estimates.comparison import NPV, OptionComparer
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.uncertainty import GainDistribution
-from journeysim.journey import to_former_path
+from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (

@@ -24,7 +24,7 @@ from journeysim.answer.estimates.comparison import (
     OptionComparer,
 )
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.metric_table import FIGURES
 from journeysim.statistics import Samples
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray

@@ -11,10 +11,11 @@ from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CUSTOMERS, 
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
+from journeysim.market.money import NPV_MONTHS
 from journeysim.market.projection.metrics import NPV_PARTS
 from journeysim.market.retention.programmes import is_active
-from journeysim.scenario import Option
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.scenario import Option
 from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
 from journeysim.utils.units import FloatArray
 

@@ -35,10 +35,10 @@ from journeysim.answer.estimates.effects import (
 )
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.branch import compute_daily_staff_cost
-from journeysim.journey import Journey
+from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.journey.checks.routes import compute_case_steps
 from journeysim.journey.checks.workload import compute_arrival_mix
+from journeysim.journey.schema.model import Journey
 from journeysim.statistics import SIGNIFICANCE_LEVEL, Difference, Samples, align_samples, paired_difference
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray

@@ -29,7 +29,7 @@ from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_d
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import MIN_FREED_SHARE, STAFF_MINUTES, Workload
 from journeysim.metric_table import FIGURES, MetricEntry
-from journeysim.scenario import find_option_effect
+from journeysim.scenario.effects import find_option_effect
 from journeysim.statistics import Samples, paired_difference
 
 _ZERO_IF_ABSENT = ("callback_fraction", "queue_callback_fraction", BACKLOG, VOLUME)

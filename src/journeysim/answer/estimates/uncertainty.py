@@ -17,12 +17,17 @@ import polars as pl
 from journeysim.compiled import two_sided_p
 from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop
-from journeysim.market import HYPERCUBE_SIZE
 from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_NAME
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, RECOMMENDED, WARNED
-from journeysim.market.parameters.uncertainty import CHOOSING, PERSUASION, TALKING, SamplingMethod
-from journeysim.scenario import Scenario
+from journeysim.market.parameters.uncertainty import (
+    CHOOSING,
+    HYPERCUBE_SIZE,
+    PERSUASION,
+    TALKING,
+    SamplingMethod,
+)
 from journeysim.scenario.sampled_parameters import list_central_parameters
+from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
 from journeysim.utils.units import FloatArray
 

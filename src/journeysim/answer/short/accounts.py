@@ -12,7 +12,7 @@ from journeysim.answer.estimates.gain_sources import find_turning_year
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import COMPLAINT_COST, Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
-from journeysim.scenario import is_baseline_in_grid
+from journeysim.scenario.sweeps import is_baseline_in_grid
 
 
 @dataclass(frozen=True)

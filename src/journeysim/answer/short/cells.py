@@ -26,10 +26,10 @@ from journeysim.answer.wording.figures import (
     format_target,
     quote_name,
 )
-from journeysim.branch import compute_queueing_share
+from journeysim.branch.demand.paths import compute_queueing_share
 from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_plural
-from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.metric_table import MetricEntry
 from journeysim.statistics import finite_or_none
 from journeysim.utils.units import WEEKDAYS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from journeysim.answer.wording.figures import quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _, join_sentences, translate_lazy
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.unasked_changes import join_effects
 
 _MAX_NAMED = 3

@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 from journeysim.answer.estimates.comparable_metrics import waits_cover_all_visits
 from journeysim.answer.estimates.comparison import ABANDONMENT_RATE, CLOSED_IN_TIME, SERVED, SERVICE_LEVEL
-from journeysim.branch import compute_queueing_share
+from journeysim.branch.demand.paths import compute_queueing_share
 from journeysim.language import _
-from journeysim.scenario import Scenario, list_journeys
+from journeysim.scenario.scenario import Scenario, list_journeys
 
 _OF_ALL_VISITS = frozenset(
     {SERVED, ABANDONMENT_RATE, "balked_fraction", "rejected_fraction", "closed_fraction"}

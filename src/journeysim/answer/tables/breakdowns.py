@@ -24,8 +24,8 @@ from journeysim.answer.metric_columns import (
     format_part_name,
     format_scoped_name,
 )
-from journeysim.branch import DELAY_ARROW, format_exit_name
-from journeysim.journey import format_day_key
+from journeysim.branch.model.funnel import DELAY_ARROW, format_exit_name
+from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.language import _, gettext_noop, translate_name
 from journeysim.market.customers.state import NO_CASE
 from journeysim.utils.units import WEEKDAYS

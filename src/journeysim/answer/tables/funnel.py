@@ -9,7 +9,7 @@ from typing import Literal
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.wording.figures import format_need
-from journeysim.branch import format_exit_name, format_unserved_cause
+from journeysim.branch.model.funnel import format_exit_name, format_unserved_cause
 from journeysim.language import _, gettext_noop, translate_name
 from journeysim.utils.text_tables import DataTable, wrap_heading
 

@@ -14,7 +14,7 @@ from journeysim.answer.estimates.comparison import SERVICE_LEVEL
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.metric_columns import build_column, format_estimate_cells
 from journeysim.language import _, translate_name
-from journeysim.market import add_months
+from journeysim.market.settings import add_months
 from journeysim.utils.text_tables import DataTable, wrap_heading
 from journeysim.utils.units import format_duration
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from journeysim.answer.decision.records import Finding
-from journeysim.journey import to_former_path
+from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import translate_name
 
 _WORD = re.compile(r"[\u4e00-\u9fff]|[^\W_\u4e00-\u9fff]+")

@@ -8,7 +8,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import DayPlan
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.journey import RecordedArrivals
+from journeysim.journey.schema.demand import RecordedArrivals
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray, IntArray, array_to_ticks
 

@@ -33,9 +33,9 @@ from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import EngineStatus, StructArray, case_loop
 from journeysim.compiled.binding import iter_rows
 from journeysim.compiled.case_loop import CaseDayInputs, CaseResult, CaseVisits, WaitEvent
-from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.journey.calendar.days import Calendar
 from journeysim.journey.checks.channel_hours import get_channel_hours
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import NEVER, TICKS_PER_MINUTE, BoolArray, IntArray, to_ticks
 

@@ -9,7 +9,7 @@ import numpy as np
 
 from journeysim.branch.model.plan import BranchPlan, QueuePlan, TouchpointPlan
 from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import BoolArray
 

@@ -17,7 +17,8 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import group_dates_by_plan, plan_day
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.journey import Appointments, BookedArrivals, Journey
+from journeysim.journey.schema.demand import Appointments, BookedArrivals
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
 

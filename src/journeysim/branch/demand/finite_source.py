@@ -26,7 +26,9 @@ from journeysim.branch.sampling.arrivals import (
 )
 from journeysim.branch.sampling.draws import Draws, draw_machine_transitions
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
-from journeysim.journey import Distribution, Journey, Population
+from journeysim.journey.schema.demand import Population
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
 
 _MAX_CYCLES = 1 << 20
 _ZERO_DURATION = Distribution.model_construct(constant=0.0)

@@ -9,7 +9,7 @@ from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 

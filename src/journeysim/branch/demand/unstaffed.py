@@ -11,7 +11,7 @@ from datetime import date
 
 from journeysim.branch.model.day_plan import DayPlan, plan_day
 from journeysim.branch.model.plan import compile_map
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 
 

@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from types import FunctionType
 
 from journeysim.errors import Problem, suggest_name
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import lazy_format
 
 

@@ -8,7 +8,9 @@ from dataclasses import replace
 from datetime import date
 
 from journeysim.branch.model.day_plan import DayPlan, OpenDay, plan_day
-from journeysim.journey import Journey, format_weekdays_key, group_weekdays, is_weekday_term, parse_day_terms
+from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
+from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
+from journeysim.journey.schema.model import Journey
 
 _DATE_PATTERN = re.compile(r"\d{4}-\d\d-\d\d.*")
 _TAG_SEPARATOR = "\x1f"

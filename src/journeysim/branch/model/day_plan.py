@@ -13,13 +13,16 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value, get_value_for_date
+from journeysim.journey.calendar.days import StepFunction, get_step_value, get_value_for_date
 from journeysim.journey.checks.own_shifts import (
     count_days_to_reopening,
     count_staff_outside_hours,
     list_groups_with_own_shifts,
     sum_over_date,
 )
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import StaffMemberId
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import (
     MINUTES_PER_DAY,

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.journey import Distribution, Journey, StaffGroup
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import StaffGroup
 from journeysim.utils.units import NEVER, to_ticks
 
 

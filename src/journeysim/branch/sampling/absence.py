@@ -19,7 +19,8 @@ from journeysim.branch.model.day_plan import (
     build_roster_with_absences,
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
-from journeysim.journey import Journey, StaffMemberId
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import StaffMemberId
 
 
 def rosters_after_absence(

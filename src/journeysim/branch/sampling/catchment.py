@@ -27,7 +27,8 @@ from journeysim.branch.sampling.arrivals import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import StructArray
-from journeysim.journey import Journey, RecordedArrivals
+from journeysim.journey.schema.demand import RecordedArrivals
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 

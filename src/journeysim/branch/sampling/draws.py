@@ -33,7 +33,8 @@ from journeysim.branch.sampling.durations import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.compiled import RULE_DRAWS_DTYPE, StructArray
-from journeysim.journey import Distribution, Journey
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 from journeysim.utils.units import (
     MAX_DURATION_TICKS,

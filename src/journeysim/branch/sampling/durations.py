@@ -16,7 +16,7 @@ import numpy as np
 from journeysim import compiled
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import DISTRIBUTION_DTYPE, Family, StructArray
-from journeysim.journey import Distribution
+from journeysim.journey.schema.distributions import Distribution
 from journeysim.utils.identity_key import IdentityKey
 from journeysim.utils.units import FloatArray, IntArray
 

@@ -16,19 +16,12 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables import (
-    Cell,
-    DataFileError,
-    DateOrder,
-    convert_serial_number,
-    fold_characters,
-    format_cell,
-    infer_month_position,
-    normalise_heading,
-    parse_loose_date,
-    parse_month,
-    parse_number,
-)
+from journeysim.tables.cell_dates import DateOrder, infer_month_position, parse_loose_date, parse_month
+from journeysim.tables.column_names import fold_characters, normalise_heading
+from journeysim.tables.epochs import convert_serial_number
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.plain_text import parse_number
+from journeysim.tables.spreadsheets import Cell, format_cell
 from journeysim.utils.units import FloatArray
 
 DAYS_PER_MONTH = 365.25 / 12

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, Literal
 import numpy as np
 import polars as pl
 
-from journeysim.answer import estimate_customers
-from journeysim.branch import RandomStreams
+from journeysim.answer.assumed_customers import estimate_customers
+from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.calibration.churn.customer_tickets import CustomerTickets
 from journeysim.calibration.churn.estimates import FittedParameter, list_sources
 from journeysim.calibration.churn.survey import MIN_ANSWERS, SurveyFit, fit_survey
@@ -23,14 +23,17 @@ from journeysim.calibration.churn.wait_ratio import (
 )
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError
-from journeysim.journey import join_path, sanitise_name
+from journeysim.journey.schema.patches import join_path
+from journeysim.journey.yaml.scalars import sanitise_name
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
-from journeysim.market import MarketBranch, load_behaviour
 from journeysim.market.customers.remembered_waits import CustomerMonths
 from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_PATH, MIN_LEAVERS, RatioInterval
+from journeysim.market.parameters.presets import load_behaviour
 from journeysim.market.projection.replication import warm_up_market
+from journeysim.market.settings import MarketBranch
 from journeysim.running.tasks import build_market_task
-from journeysim.scenario import Scenario, what_if
+from journeysim.scenario.scenario import Scenario
+from journeysim.scenario.scenario_loader import what_if
 from journeysim.tables.labels import fold_label
 
 if TYPE_CHECKING:

@@ -23,8 +23,10 @@ from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
-from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, DataFileError, normalise_heading
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.spreadsheets import Cell
 from journeysim.utils.units import FloatArray
 
 CUMULATIVE_WORDS = r"cumul|累计|累积"

@@ -16,7 +16,8 @@ from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables import format_cell, normalise_heading
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.spreadsheets import format_cell
 
 _MAX_FIRST_AGE = 30
 """The largest number that can head the first column of ages without a unit."""

@@ -29,15 +29,11 @@ from journeysim.calibration.churn.roles import COUNT_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.calibration.churn.stray_rows import Exposure, find_longest_tenure
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import (
-    Cell,
-    DataFileError,
-    format_cell,
-    format_short_list,
-    normalise_heading,
-    parse_number,
-)
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.plain_text import format_short_list, parse_number
+from journeysim.tables.spreadsheets import Cell, format_cell
 from journeysim.utils.units import BoolArray, FloatArray
 
 _YES = r"1|true|t|yes|y|x|ja|wahr|是"

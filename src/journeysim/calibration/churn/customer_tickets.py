@@ -21,23 +21,21 @@ from journeysim.calibration.logs.ticket_rules import check_unusable_rows
 from journeysim.errors import InputError
 from journeysim.language import lazy_format
 from journeysim.market.customers.remembered_waits import Tickets, number_groups
-from journeysim.tables import (
-    TICKET_LAYOUT,
-    TICKET_ROLES,
-    CleanRows,
-    DataFile,
-    DateOrder,
-    QualityFinding,
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.column_names import (
+    find_longest_word,
     get_known_names,
     load_column_answers,
     match_columns_by_name,
     normalise_name,
-    read_column_names,
-    read_tickets,
 )
-from journeysim.tables.column_names import find_longest_word
+from journeysim.tables.logs.cleaning import CleanRows, QualityFinding
+from journeysim.tables.logs.log_files import read_column_names
 from journeysim.tables.logs.stage_files import StageFileReader, has_stages
+from journeysim.tables.logs.ticket_columns import TICKET_ROLES
 from journeysim.tables.logs.ticket_files import TicketFileReader
+from journeysim.tables.logs.ticket_log import TICKET_LAYOUT, read_tickets
+from journeysim.tables.rows import DataFile
 
 CUSTOMER_ROLE = "customer"
 """The role of the log column that identifies the customer."""

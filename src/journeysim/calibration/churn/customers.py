@@ -42,11 +42,13 @@ from journeysim.calibration.churn.tenure_fit import RetentionFit, fit_retention
 from journeysim.calibration.churn.wait_ratio import WaitRatio
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.errors import InputError
-from journeysim.journey import accept_either_name
+from journeysim.hints import HintsAtNames
+from journeysim.journey.yaml.spelling import accept_either_name
 from journeysim.language import gettext_noop, join_with_commas, lazy_format, translate_lazy
-from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
-from journeysim.tables import parse_date_order
+from journeysim.market.parameters.presets import DEFAULT_PRESET, is_file_name, load_behaviour
+from journeysim.market.retention.tenure import TenureCurve
 from journeysim.tables.labels import describe_spellings
+from journeysim.tables.timestamps import parse_date_order
 from journeysim.utils.guesses import hint_at_arguments
 from journeysim.utils.results import PlottedResult
 
@@ -57,7 +59,7 @@ _FLATTENED = gettext_noop(
 
 
 @dataclass(frozen=True, eq=False, repr=False)
-class CustomerFit(PlottedResult, Mapping[str, Any]):
+class CustomerFit(PlottedResult, HintsAtNames, Mapping[str, Any]):
     """Behaviour parameters estimated from a bank's customer data.
 
     Pass it to `journeysim.what_if` as ``behaviour``. As a mapping, it holds what a scenario file would have

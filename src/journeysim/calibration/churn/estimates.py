@@ -13,9 +13,11 @@ from journeysim.calibration.churn.life_tables import LifeTable, pool_tables, to_
 from journeysim.calibration.churn.period_totals import UNKNOWN_YEAR
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
-from journeysim.journey import to_former_path
+from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.market import LIFETIME_MONTHS, MAX_SPREAD, MONTHS_PER_YEAR
+from journeysim.market.parameters.behaviour import MAX_SPREAD
+from journeysim.market.retention.tenure import LIFETIME_MONTHS
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.statistics import estimate_mean, ratio_of_means
 from journeysim.tables.labels import choose_spellings
 from journeysim.utils.units import FloatArray

@@ -14,19 +14,15 @@ from zlib import crc32
 
 import numpy as np
 
-from journeysim.answer import estimate_customers
+from journeysim.answer.assumed_customers import estimate_customers
 from journeysim.errors import InputError
-from journeysim.journey import (
-    choose_like,
-    load_journey,
-    parse_document,
-    read_document,
-    respell_text,
-    sanitise_name,
-)
+from journeysim.journey.load import load_journey
 from journeysim.journey.yaml.editor import set_line
+from journeysim.journey.yaml.reader import parse_document, read_document
+from journeysim.journey.yaml.scalars import sanitise_name
+from journeysim.journey.yaml.spelling import choose_like, respell_text
 from journeysim.language import Language, lazy_format, translate_lazy, use_language
-from journeysim.market import (
+from journeysim.market.parameters.presets import (
     CALIBRATED_PRESET_LABEL,
     DEFAULT_PRESET,
     LoadedBehaviour,
@@ -34,7 +30,7 @@ from journeysim.market import (
     list_parameters,
     load_behaviour_document,
 )
-from journeysim.scenario import what_if
+from journeysim.scenario.scenario_loader import what_if
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
 from journeysim.utils.files import to_yaml, write_atomically

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.utils.units import BoolArray, FloatArray
 
 _MAX_MONTHLY_HAZARD = 1.0

@@ -23,8 +23,10 @@ from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import PERCENT_WORDS, RATE_WORDS
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, format_short_list, normalise_heading
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.plain_text import format_short_list
+from journeysim.tables.spreadsheets import Cell
 from journeysim.utils.units import FloatArray
 
 UNKNOWN_YEAR = 1904

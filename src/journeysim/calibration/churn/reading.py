@@ -17,20 +17,12 @@ from journeysim.calibration.churn.records import ChurnRecords, TableOptions
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
 from journeysim.language import join_with_commas, lazy_format
-from journeysim.tables import (
-    BLANK_MARKERS,
-    MAX_WORKBOOK_CELLS,
-    NAMES_LIKE_MARKERS,
-    Cell,
-    DataFileError,
-    Sheet,
-    format_cell,
-    normalise_heading,
-    preview_rows,
-    read_sheets,
-    to_polars,
-    to_sheet,
-)
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.limits import MAX_WORKBOOK_CELLS
+from journeysim.tables.plain_text import BLANK_MARKERS, NAMES_LIKE_MARKERS
+from journeysim.tables.rows import to_polars
+from journeysim.tables.spreadsheets import Cell, Sheet, format_cell, preview_rows, read_sheets, to_sheet
 
 _MAX_HEADER_ROWS = 20
 """Number of rows at the top of a sheet that are searched for the header."""

@@ -9,7 +9,7 @@ from datetime import date
 import polars as pl
 
 from journeysim.calibration.churn.life_tables import LifeTable
-from journeysim.tables import DateOrder
+from journeysim.tables.cell_dates import DateOrder
 
 VALUE_KINDS = ("counts", "shares", "percent")
 MEASURES = ("remaining", "lost", "cumulative")

@@ -22,17 +22,12 @@ from journeysim.calibration.churn.records import ChurnRecords, TableOptions
 from journeysim.calibration.churn.roles import COUNT_WORDS, ROLES
 from journeysim.errors import preview_value
 from journeysim.language import gettext_noop, join_messages, join_with_commas, lazy_format
-from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import (
-    Cell,
-    DataFileError,
-    format_cell,
-    format_short_list,
-    normalise_heading,
-    parse_number,
-    preview_rows,
-)
+from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.faults import DataFileError
 from journeysim.tables.labels import choose_spellings, describe_spellings
+from journeysim.tables.plain_text import format_short_list, parse_number
+from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
 from journeysim.utils.units import FloatArray
 
 _NumberParser = Callable[[Cell], float | None]

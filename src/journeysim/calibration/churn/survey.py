@@ -14,18 +14,15 @@ from datetime import date
 import numpy as np
 import polars as pl
 
-from journeysim.branch import (
-    DrawId,
-    RandomStreams,
-    SimulatedDays,
-    list_open_days,
-    lognormal_quantile,
-    simulate_batches,
-)
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.model.day_plan import list_open_days
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, lognormal_quantile
+from journeysim.branch.simulate import simulate_batches
 from journeysim.calibration.estimation.likelihoods import estimate_share
-from journeysim.experience import compile_experience, score_visits
-from journeysim.journey import Journey
-from journeysim.market import Behaviour
+from journeysim.experience.perception import compile_experience
+from journeysim.experience.visits import score_visits
+from journeysim.journey.schema.model import Journey
+from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.tables.labels import fold_label
 from journeysim.utils.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray
 

@@ -10,7 +10,8 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.churn.life_tables import LifeTable
-from journeysim.market import MAX_SPREAD, TenureCurve
+from journeysim.market.parameters.behaviour import MAX_SPREAD
+from journeysim.market.retention.tenure import TenureCurve
 from journeysim.utils.units import FloatArray
 
 POOR_FIT_THRESHOLD = 0.02

@@ -15,7 +15,9 @@ from scipy import special
 
 from journeysim.calibration.estimation.likelihoods import Z_95, IntervalEstimate
 from journeysim.calibration.estimation.presence import encode_as_index
-from journeysim.journey import Span, format_ordinal, is_public_holiday, is_working_day, is_working_weekend
+from journeysim.journey.calendar.days import format_ordinal
+from journeysim.journey.calendar.public_holidays import is_public_holiday, is_working_day, is_working_weekend
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, IntArray
 
 HALF_HOUR_SLOTS = 96

@@ -5,9 +5,9 @@ from __future__ import annotations
 import polars as pl
 
 from journeysim.errors import InputError
-from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.language import join_with_commas, lazy_format
-from journeysim.tables import LogCleaner
+from journeysim.tables.logs.cleaning import LogCleaner
 
 CASE_OUTCOME = "case_outcome"
 """The key that ``--column`` accepts for the result column, and the name of the cleaned column."""

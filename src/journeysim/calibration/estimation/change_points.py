@@ -18,7 +18,9 @@ from journeysim.calibration.estimation.arrival_rates import (
     count_by_half_hour,
 )
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
-from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
+from journeysim.journey.calendar.days import get_step_value
+from journeysim.journey.checks.day_texts import WEEKDAY_PLURALS
+from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.utils.units import FloatArray, IntArray, format_end_time, format_time
 

@@ -58,7 +58,7 @@ from journeysim.calibration.estimation.skills import (
     split_off_slow_servers,
 )
 from journeysim.errors import InputError
-from journeysim.journey import Limitation
+from journeysim.journey.schema.limitations import Limitation
 from journeysim.language import join_messages, lazy_format
 
 DEFAULT_SEGMENT = "customer"

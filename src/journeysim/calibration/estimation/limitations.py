@@ -13,7 +13,7 @@ from scipy import special
 from journeysim.calibration.estimation.log_times import MAX_DURATION_S, ROUNDING_S, find_time_step_s
 from journeysim.calibration.estimation.routes import add_next_steps, select_uncensored
 from journeysim.calibration.estimation.service_times import partition_by_size
-from journeysim.journey import Limitation
+from journeysim.journey.schema.limitations import Limitation
 from journeysim.language import join_names, lazy_format
 
 _MIN_COUNT = 5

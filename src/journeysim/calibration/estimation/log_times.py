@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import polars as pl
 
-from journeysim.tables import NEARLY_ALL_SHARE
+from journeysim.tables.timestamps import NEARLY_ALL_SHARE
 
 ROUNDING_S = 5
 """Seconds by which events can be out of order because clocks round or disagree."""

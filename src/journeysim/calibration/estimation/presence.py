@@ -12,7 +12,8 @@ import numpy as np
 import polars as pl
 from scipy.ndimage import grey_closing, maximum_filter1d
 
-from journeysim.journey import Span, merge_overlapping_sets
+from journeysim.journey.checks.workload import merge_overlapping_sets
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 DAY_S = 86_400

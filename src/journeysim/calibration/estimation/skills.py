@@ -12,7 +12,7 @@ import polars as pl
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE, IntervalEstimate
 from journeysim.calibration.estimation.presence import assign_server_groups
 from journeysim.calibration.estimation.service_times import partition_by_size
-from journeysim.journey import MAX_NAME_LENGTH
+from journeysim.journey.yaml.scalars import MAX_NAME_LENGTH
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 _MIN_EXPECTED_SERVICES = 5

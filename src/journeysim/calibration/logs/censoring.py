@@ -12,7 +12,7 @@ from scipy import special
 
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE
-from journeysim.tables import LogCleaner
+from journeysim.tables.logs.cleaning import LogCleaner
 
 STEP_MOMENT = pl.coalesce("start", "end", "left", "queued")
 """The time of a step in a table from `read_step_log`."""

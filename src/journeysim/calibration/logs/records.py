@@ -36,37 +36,24 @@ from journeysim.calibration.logs.ticket_rules import (
 )
 from journeysim.errors import AmbiguousInputError, InputError, Problem, suggest_name
 from journeysim.examples import resolve_records_file
-from journeysim.journey import (
-    MAX_KINDS,
+from journeysim.journey.calendar.public_holidays import (
     get_holiday_name,
     is_public_holiday,
     is_working_weekend,
-    sanitise_name,
 )
+from journeysim.journey.yaml.scalars import MAX_KINDS, sanitise_name
 from journeysim.language import gettext_noop, join_messages, lazy_format
-from journeysim.tables import (
-    BLANK_MARKERS,
-    NAMES_LIKE_MARKERS,
-    TICKET_ROLES,
-    TIME_COLUMNS,
-    AmbiguousDatesError,
-    CleanRows,
-    DataFile,
-    DataFileError,
-    DateOrder,
-    LogCleaner,
-    MissingDatesError,
-    QualityFinding,
-    UnusableLogError,
-    build_status_expr,
-    check_data_file,
-    classify_statuses,
-    filter_by_place,
-    load_column_answers,
-    read_tickets,
-    to_polars,
-)
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.column_names import load_column_answers
+from journeysim.tables.faults import DataFileError
 from journeysim.tables.labels import choose_spellings, describe_spellings
+from journeysim.tables.logs.cell_roles import build_status_expr, classify_statuses
+from journeysim.tables.logs.cleaning import CleanRows, LogCleaner, QualityFinding, filter_by_place
+from journeysim.tables.logs.log_files import AmbiguousDatesError, MissingDatesError, UnusableLogError
+from journeysim.tables.logs.ticket_columns import TICKET_ROLES
+from journeysim.tables.logs.ticket_log import TIME_COLUMNS, read_tickets
+from journeysim.tables.plain_text import BLANK_MARKERS, NAMES_LIKE_MARKERS
+from journeysim.tables.rows import DataFile, check_data_file, to_polars
 from journeysim.utils.guesses import hint_at_arguments
 
 __all__ = ["Log", "QualityFinding", "read_files", "read_log"]

@@ -23,23 +23,15 @@ from journeysim.calibration.estimation.presence import (
 from journeysim.calibration.logs.records import COLUMN_HINT, read_files
 from journeysim.errors import InputError, preview_value
 from journeysim.language import contains_message, gettext_noop, join_with_commas, lazy_format
-from journeysim.tables import (
-    CountGrid,
-    DataFileError,
-    DateOrder,
-    LogLayout,
-    LogRows,
-    NoCountsError,
-    Span,
-    count_on_duty,
-    find_roster,
-    get_known_names,
-    match_team_groups,
-    parse_numbers,
-    parse_shift,
-    read_log_files,
-    read_sheets,
-)
+from journeysim.tables.cell_dates import DateOrder, NoCountsError, Span
+from journeysim.tables.column_names import get_known_names
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.grids.count_tables import CountGrid
+from journeysim.tables.grids.roster_teams import match_team_groups
+from journeysim.tables.grids.rosters import count_on_duty, find_roster, parse_shift
+from journeysim.tables.logs.log_files import LogLayout, LogRows, read_log_files
+from journeysim.tables.spreadsheets import read_sheets
+from journeysim.tables.timestamps import parse_numbers
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 ROSTER_LAYOUT = LogLayout(

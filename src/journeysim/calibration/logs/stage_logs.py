@@ -18,10 +18,10 @@ from journeysim.calibration.logs.records import (
 )
 from journeysim.calibration.logs.step_logs import case_steps_to_tickets
 from journeysim.calibration.logs.ticket_rules import ANY_NEED
-from journeysim.journey import sanitise_name
-from journeysim.tables import read_tickets
+from journeysim.journey.yaml.scalars import sanitise_name
 from journeysim.tables.logs.cell_roles import RARE_SHARE, compute_overlap_share
 from journeysim.tables.logs.stage_files import StageFileReader
+from journeysim.tables.logs.ticket_log import read_tickets
 
 
 def read_stage_log(paths: Sequence[Path], **options: Unpack[LogReadOptions]) -> Log:

@@ -10,22 +10,20 @@ import polars as pl
 
 from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables import (
-    DataFile,
-    DataFileError,
-    DateOrder,
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.logs.cell_roles import could_be_staff, parse_time_column
+from journeysim.tables.logs.log_files import (
+    LogFileReader,
     LogLayout,
     LogRows,
-    RawTable,
     UnusableLogError,
-    get_known_names,
-    normalise_name,
     read_log_files,
 )
-from journeysim.tables.column_names import find_longest_word
-from journeysim.tables.logs.cell_roles import could_be_staff, parse_time_column
-from journeysim.tables.logs.log_files import LogFileReader
 from journeysim.tables.logs.ticket_files import NOT_STAFF_NOTE
+from journeysim.tables.rows import DataFile
+from journeysim.tables.spreadsheets import RawTable
 
 STEP_LAYOUT = LogLayout(
     get_known_names("steps"),

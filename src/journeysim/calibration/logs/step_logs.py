@@ -11,7 +11,8 @@ from xml.parsers import expat
 
 import polars as pl
 
-from journeysim.branch import STEPS_COLUMNS, is_booked_visit
+from journeysim.branch.engines.steps import STEPS_COLUMNS
+from journeysim.branch.sampling.arrivals import is_booked_visit
 from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S
@@ -32,27 +33,23 @@ from journeysim.calibration.logs.records import (
 from journeysim.calibration.logs.step_columns import read_step_tables
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.language import describe_os_error, gettext_noop, join_with_commas, lazy_format
-from journeysim.tables import (
-    MAX_FILE_BYTES,
-    MAX_ROWS,
-    NEARLY_ALL_SHARE,
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.csv_files import unescape_table
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.limits import MAX_FILE_BYTES, MAX_ROWS
+from journeysim.tables.logs.cleaning import (
     UNREADABLE_TIME,
     CleanRows,
-    DataFile,
-    DataFileError,
-    DateOrder,
     LogCleaner,
-    LogRows,
-    LogSources,
     QualityFinding,
-    RawTable,
     drop_stray_dates,
     fix_week_years,
-    format_short_list,
-    parse_times,
-    read_parquet_columns,
-    unescape_table,
 )
+from journeysim.tables.logs.log_files import LogRows, LogSources
+from journeysim.tables.plain_text import format_short_list
+from journeysim.tables.rows import DataFile
+from journeysim.tables.spreadsheets import RawTable, read_parquet_columns
+from journeysim.tables.timestamps import NEARLY_ALL_SHARE, parse_times
 
 _TIME_COLUMNS = ("queued", "start", "end", "left")
 _TICKET_TO_STEP_COLUMNS = {

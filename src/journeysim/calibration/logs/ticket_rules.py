@@ -17,17 +17,10 @@ from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, 
 from journeysim.calibration.estimation.skills import infer_lines_by_need
 from journeysim.errors import AmbiguousInputError, InputError, Problem
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
-from journeysim.tables import (
-    CALLED_AGAIN,
-    NEVER_CALLED,
-    NO_SHOW,
-    STILL_WAITING,
-    TIME_COLUMNS,
-    CleanRows,
-    LogCleaner,
-    QualityFinding,
-    infer_column_mapping,
-)
+from journeysim.tables.logs.cell_roles import CALLED_AGAIN, NEVER_CALLED, NO_SHOW, STILL_WAITING
+from journeysim.tables.logs.cleaning import CleanRows, LogCleaner, QualityFinding
+from journeysim.tables.logs.column_inference import infer_column_mapping
+from journeysim.tables.logs.ticket_log import TIME_COLUMNS
 
 MAX_OVERLAP_SHARE = 0.2
 """Share of overlapping services above which a server is assumed to serve several customers at once."""

@@ -19,9 +19,12 @@ from filelock import SoftFileLock, Timeout
 from pydantic import Field, ValidationError
 
 from journeysim.errors import InputError
-from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
+from journeysim.journey.schema.problems import convert_validation_error
+from journeysim.journey.yaml.reader import read_document
+from journeysim.journey.yaml.scalars import PositiveDuration, StrictModel
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
-from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
+from journeysim.tables.column_names import CUSTOM_NAMES_FILE
+from journeysim.tables.logs.branches import make_branch_key
 from journeysim.utils.files import make_folder, make_write_error, write_atomically
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"

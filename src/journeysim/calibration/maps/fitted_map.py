@@ -33,21 +33,16 @@ from journeysim.calibration.maps.map_values import (
 from journeysim.calibration.maps.queue_entries import build_queue_entry, build_speed_up_entries
 from journeysim.calibration.maps.usual_rosters import build_typical_rosters
 from journeysim.errors import InputError
-from journeysim.journey import (
-    LIMITATION_TEXTS,
-    TRUST_TEXTS,
-    Trust,
-    choose_like,
-    format_date_range,
-    format_span,
-    format_weekdays_key,
-    group_weekdays,
-    look_up_key,
-    parse_leniently,
-)
+from journeysim.journey.calendar.days import format_span
+from journeysim.journey.checks.day_texts import format_date_range, format_weekdays_key, group_weekdays
+from journeysim.journey.schema.limitations import LIMITATION_TEXTS
 from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry, set_line
+from journeysim.journey.yaml.key_names import look_up_key
+from journeysim.journey.yaml.reader import parse_leniently
+from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
+from journeysim.journey.yaml.spelling import choose_like
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
-from journeysim.tables import write_csv
+from journeysim.tables.csv_files import write_csv
 from journeysim.utils.files import make_folder, write_atomically
 from journeysim.utils.units import FloatArray, format_time
 

@@ -15,7 +15,7 @@ from journeysim.calibration.maps.map_values import (
     join_clauses,
     round_shares,
 )
-from journeysim.journey import find_reachable_nodes
+from journeysim.journey.schema.touchpoints import find_reachable_nodes
 from journeysim.journey.yaml.editor import MapEntry, format_yaml_key, make_entry
 from journeysim.language import _
 

@@ -30,14 +30,7 @@ from journeysim.calibration.maps.queue_entries import (
     expand_flow_mapping,
     list_newly_hurried_touchpoints,
 )
-from journeysim.journey import (
-    StaffGroup,
-    choose_like,
-    get_nested,
-    parse_leniently,
-    read_document,
-    respell_text,
-)
+from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.editor import (
     MapEntry,
     compose,
@@ -46,7 +39,9 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     parse_entries,
 )
+from journeysim.journey.yaml.reader import get_nested, parse_leniently, read_document
 from journeysim.journey.yaml.scalars import parse_percentage
+from journeysim.journey.yaml.spelling import choose_like, respell_text
 
 _ATOMIC_KEYS = frozenset(
     {"hours", "per_hour", "service", "service_time", "wrap_up", *StaffGroup.list_keys("roster")}

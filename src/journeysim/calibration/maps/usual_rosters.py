@@ -15,8 +15,9 @@ from journeysim.calibration.estimation.presence import (
     STEP_S,
     Presence,
 )
-from journeysim.journey import Span, format_weekdays_key, group_weekdays
+from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
 from journeysim.language import _
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import IntArray, format_end_time, format_time
 
 _MIN_HEADCOUNT_DIFFERENCE = 0.35

@@ -38,7 +38,8 @@ from journeysim.calibration.validation.judgement import (
 )
 from journeysim.calibration.validation.map_rules import append_map_no_show_calls
 from journeysim.errors import InputError
-from journeysim.journey import Journey, Trust
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import gettext_noop, join_names, lazy_format, list_translations
 from journeysim.statistics import Estimate, finite_or_none
 from journeysim.utils.units import FloatArray

@@ -46,19 +46,18 @@ from journeysim.calibration.validation.backtest import (
     split_test_period,
 )
 from journeysim.errors import InputError
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables import (
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.column_names import get_known_names
+from journeysim.tables.logs.cleaning import (
     UNREADABLE_TIME,
     CleanRows,
-    DateOrder,
     LogCleaner,
-    LogLayout,
     drop_stray_dates,
     fix_week_years,
-    get_known_names,
-    read_log_files,
 )
+from journeysim.tables.logs.log_files import LogLayout, read_log_files
 from journeysim.utils.units import FloatArray
 
 DISPLAY_LAYOUT = LogLayout(

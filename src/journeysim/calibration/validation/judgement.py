@@ -17,7 +17,7 @@ import numpy as np
 from scipy.special import stdtrit
 
 from journeysim.calibration.validation.backtest import CUSTOMERS, GAVE_UP, WAIT_S, BackTest
-from journeysim.journey import Trust
+from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import gettext_noop
 from journeysim.statistics import Estimate, ratio_of_means
 from journeysim.utils.units import FloatArray

@@ -23,8 +23,11 @@ from journeysim.calibration.validation.displays import (
     read_snapshots,
 )
 from journeysim.language import contains_message
-from journeysim.tables import START_FROM_FIFO_NOTE, TICKET_LAYOUT, match_columns_by_name, read_column_names
+from journeysim.tables.column_names import match_columns_by_name
+from journeysim.tables.logs.log_files import read_column_names
 from journeysim.tables.logs.stage_files import has_stages
+from journeysim.tables.logs.ticket_files import START_FROM_FIFO_NOTE
+from journeysim.tables.logs.ticket_log import TICKET_LAYOUT
 
 LOG_LAYOUTS = (TICKET_LAYOUT, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
 """The layouts of all supported logs."""

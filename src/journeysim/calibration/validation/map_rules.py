@@ -7,7 +7,7 @@ import polars as pl
 from journeysim.calibration.estimation.no_shows import append_no_show_calls
 from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.estimation.speed_up import compute_speed_factors
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import FloatArray
 
 

@@ -30,17 +30,12 @@ from journeysim.calibration.validation.judgement import MapFitness, ValidityScop
 from journeysim.calibration.validation.log_kinds import CleanedRecords, LogKind, read_records
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.errors import InputError
-from journeysim.journey import (
-    Journey,
-    Trust,
-    build_journey,
-    has_recorded_days,
-    load_journey,
-    require_unedited,
-    use_recorded_days,
-)
+from journeysim.journey.load import build_journey, load_journey, require_unedited
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.recorded_days import has_recorded_days, use_recorded_days
+from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import lazy_format
-from journeysim.tables import DateOrder
+from journeysim.tables.cell_dates import DateOrder
 from journeysim.utils.files import write_json
 
 AnyVerdict = Verdict | CaseVerdict

@@ -16,7 +16,7 @@ from journeysim.calibration.validation.judgement import (
     ValidityScope,
     by_row,
 )
-from journeysim.journey import format_date_range
+from journeysim.journey.checks.day_texts import format_date_range
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.statistics import finite_or_none
 from journeysim.utils.units import FloatArray

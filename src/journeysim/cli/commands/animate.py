@@ -33,7 +33,8 @@ def animate(
 ) -> None:
     """Show the animation of a run in the browser, or save it as a web page."""
     from journeysim.animation import animate as animate_run, check_names
-    from journeysim.answer import Run, open_run, run_scenario
+    from journeysim.answer.finished_run import open_run, run_scenario
+    from journeysim.answer.run_result import Run
     from journeysim.cli.terminal import (
         choose_run_folder,
         choose_run_with_options,
@@ -45,7 +46,7 @@ def animate(
     from journeysim.errors import InputError
     from journeysim.pages.server import PageServer
     from journeysim.report.drawing.sample import describe_replay
-    from journeysim.running import Execution
+    from journeysim.running.execution import Execution
     from journeysim.utils.files import check_writable_file
 
     if file is not None:

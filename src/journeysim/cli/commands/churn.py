@@ -93,7 +93,7 @@ def fit_churn(
 ) -> None:
     """Estimate churn from a bank's own tables of customers."""
     from journeysim import calibration
-    from journeysim.market import DEFAULT_PRESET
+    from journeysim.market.parameters.presets import DEFAULT_PRESET
     from journeysim.utils.files import check_writable_file
 
     check_writable_file(output)

@@ -49,7 +49,7 @@ from journeysim.language import (
 
 if TYPE_CHECKING:
     from journeysim.calibration import AnyVerdict, FittedMaps
-    from journeysim.journey import Journey
+    from journeysim.journey.schema.model import Journey
     from journeysim.review.bank_month import BankMonth
 
 T = TypeVar("T")
@@ -309,7 +309,7 @@ def backtest(
         predict_days,
     )
     from journeysim.cli.terminal import progress_bar
-    from journeysim.journey import load_journey
+    from journeysim.journey.load import load_journey
     from journeysim.presentation.records import format_case_validation, format_validation
     from journeysim.report import plot_backtest, plot_case_backtest, save_figure
     from journeysim.utils.files import check_writable_folder, make_folder
@@ -399,7 +399,8 @@ class LogCommandOptions:
             If the log is ambiguous and the session is not interactive. The hint is a command that resolves
             it.
         """
-        from journeysim.tables import parse_date_order, save_column_answers
+        from journeysim.tables.column_names import save_column_answers
+        from journeysim.tables.timestamps import parse_date_order
 
         try:
             return read(
@@ -470,7 +471,7 @@ def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
 
     An example of a value is ``need=type``.
     """
-    from journeysim.tables import get_known_names
+    from journeysim.tables.column_names import get_known_names
 
     columns = {}
     for text in settings:

@@ -106,7 +106,7 @@ def optimise(
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.cli.texts.tables import TableRequest
     from journeysim.presentation.searches import format_budget, format_golden, format_golden_tables
-    from journeysim.scenario import is_for_all_branches
+    from journeysim.scenario.scenario_loader import is_for_all_branches
     from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search, golden_document
 
     destination = Destination.parse(output, runs_dir)
@@ -301,7 +301,8 @@ def sensitivity(
     lang: LanguageOption = None,
 ) -> None:
     """Vary each parameter in turn and rank the parameters by their effect on a metric."""
-    from journeysim.answer import open_run, recommend_option
+    from journeysim.answer.finished_run import open_run
+    from journeysim.answer.recommendation import recommend_option
     from journeysim.cli.terminal import (
         choose_run_folder,
         make_execution,
@@ -311,8 +312,8 @@ def sensitivity(
     )
     from journeysim.cli.texts.tables import TableRequest
     from journeysim.presentation.searches import format_sensitivity, format_sensitivity_tables
-    from journeysim.running import RunFolder
-    from journeysim.scenario import refuse_processes
+    from journeysim.running.store import RunFolder
+    from journeysim.scenario.custom_code import refuse_processes
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
 
     destination = Destination.parse(output, runs_dir, PICTURE_SUFFIXES)
@@ -479,7 +480,7 @@ def roster(
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> None:
     """Find the cheapest shifts for all staff groups that meet every touchpoint's service target."""
-    from journeysim.answer import Recommendation, save_answer
+    from journeysim.answer.recommendation import Recommendation, save_answer
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.roster.summary import (
         ROSTER_PAGE,
@@ -488,7 +489,7 @@ def roster(
         write_planned_week,
         write_shifts_to_map,
     )
-    from journeysim.scenario import load_scenario
+    from journeysim.scenario.scenario_loader import load_scenario
     from journeysim.search import parse_target, staff as search
 
     destination = Destination.parse(output, runs_dir, (".html", ".xlsx"))

@@ -23,7 +23,7 @@ from journeysim.language import (
 )
 
 if TYPE_CHECKING:
-    from journeysim.running import Progress
+    from journeysim.running.progress import Progress
     from journeysim.teach import Lesson, LessonPage, ProgressFactory
 
 

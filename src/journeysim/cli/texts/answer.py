@@ -13,11 +13,9 @@ from dataclasses import replace
 
 from rich.cells import cell_len
 
-from journeysim.answer import (
-    Run,
-    decide,
-    warn_few_replications,
-)
+from journeysim.answer.decision.decide import decide
+from journeysim.answer.remarks import warn_few_replications
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer, lay_out_in_full
 from journeysim.answer.tables.details import list_findings, list_remarks
@@ -28,7 +26,7 @@ from journeysim.language import (
     contains_message,
     translate_name,
 )
-from journeysim.running import EARLIER_VERSION_NOTE
+from journeysim.running.store import EARLIER_VERSION_NOTE
 from journeysim.utils.text_tables import (
     COLUMN_GAP,
     DEFAULT_WIDTH,

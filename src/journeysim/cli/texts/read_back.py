@@ -9,11 +9,11 @@ from datetime import date
 from journeysim.cli.texts import map_lines
 from journeysim.cli.texts.map_lines import Line, describe_rushes, join_clauses, list_briefly
 from journeysim.errors import Problem
-from journeysim.journey import Journey
 from journeysim.journey.checks.unnamed_exits import format_flow_yaml
+from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop, lazy_format, translate_lazy
-from journeysim.market import Market
-from journeysim.scenario import Option, Scenario
+from journeysim.market.settings import Market
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.utils.text_tables import measure_display_width, pad, wrap_text
 
@@ -124,8 +124,9 @@ def _describe_options(scenario: Scenario) -> Iterator[Line]:
 
 def _list_changes(scenario: Scenario, option: Option) -> list[str]:
     # The answer is slow to import, and a map alone does not need it.
-    from journeysim.answer import Terms, phrase_findings
     from journeysim.answer.decision.changes import compare_definitions
+    from journeysim.answer.decision.records import Terms
+    from journeysim.answer.wording.sentences import phrase_findings
     from journeysim.answer.wording.settings import name_setting
 
     if option.name == scenario.baseline:

@@ -9,7 +9,9 @@ from itertools import groupby
 
 from rich.cells import cell_len
 
-from journeysim.answer import Run, add_full_stop, describe_sampling
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.remarks import describe_sampling
+from journeysim.answer.run_result import Run
 from journeysim.answer.tables.by_name import (
     RECORD_TABLES,
     REPLAYED_TABLES,

@@ -5,8 +5,8 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from journeysim.answer import VariantComparison
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer
+from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.cli.texts.answer import (
     capitalise_lines,
     compute_label_indent,

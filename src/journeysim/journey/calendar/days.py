@@ -38,7 +38,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
+from journeysim.tables.cell_dates import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
 from journeysim.utils.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"

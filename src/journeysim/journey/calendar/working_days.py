@@ -16,7 +16,7 @@ from itertools import pairwise
 import polars as pl
 
 from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
-from journeysim.tables import CountGrid
+from journeysim.tables.grids.count_tables import CountGrid
 from journeysim.utils.units import MINUTES_PER_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]

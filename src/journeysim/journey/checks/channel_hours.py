@@ -11,7 +11,7 @@ import numpy as np
 from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_value_for_date
 from journeysim.journey.checks.own_shifts import is_shut_down
 from journeysim.journey.schema.model import Journey
-from journeysim.tables import Span
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 

@@ -27,7 +27,7 @@ from journeysim.journey.checks.own_shifts import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop
-from journeysim.tables import Span
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY
 
 

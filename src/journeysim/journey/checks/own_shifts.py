@@ -17,7 +17,7 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, StaffGroup, StaffMemberId
 from journeysim.journey.schema.shift_work import Shift
-from journeysim.tables import Span
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import MINUTES_PER_DAY
 
 MAX_CLOSED_DAYS = 31

@@ -10,14 +10,8 @@ from numbers import Real
 from typing import Any
 
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems
-from journeysim.journey.schema.patches import (
-    ADD_DURATION,
-    REMOVE,
-    Patch,
-    add_to_new_value,
-    join_path,
-    to_plain_data,
-)
+from journeysim.journey.patching.documents import add_to_new_value
+from journeysim.journey.schema.patches import ADD_DURATION, REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.yaml.reader import (
     Document,

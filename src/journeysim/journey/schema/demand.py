@@ -31,7 +31,8 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import gettext_noop
-from journeysim.tables import CountGrid, DateOrder
+from journeysim.tables.cell_dates import DateOrder
+from journeysim.tables.grids.count_tables import CountGrid
 from journeysim.utils.identity_key import EqualByContent
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, IntArray
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
@@ -29,7 +29,6 @@ from journeysim.journey.schema.key_hints import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import iter_names
-from journeysim.journey.yaml.key_names import import_format
 from journeysim.journey.yaml.keys import get_model_fields, iter_inner_models, list_paths
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.scalars import normalise_duration
@@ -81,6 +80,13 @@ class UnknownKey:
         self.owner = getattr(find_model(self.model, self.outer), "__name__", "")
         self.is_change = self.rest is not None or self.owner in ("OptionFile", "VariantFile")
         self.place = _PLACES.get(self.model.__name__, ("",))
+
+    @staticmethod
+    def get_scenario_format() -> type[BaseModel]:
+        """Return the format that encloses all others, since a key in a bare map may belong in a scenario."""
+        from journeysim.scenario.file_format import ScenarioFile  # a listed exception to the layers
+
+        return ScenarioFile
 
     def find_mend(self) -> Mend:
         """Try a synonym, then the same key elsewhere, and only then a misspelling."""
@@ -183,7 +189,7 @@ class UnknownKey:
     def _iter_homes(self) -> Iterator[_Home]:
         """Yield each place where the key, a synonym of it, or an entry of its name can stand."""
         here, root = (*self.place, *self.outer), with_nested({}, self.place, self.document.data)
-        paths = _list_scenario_paths() if self.model.__name__ in _PLACES else {}
+        paths = _list_scenario_paths(self.get_scenario_format()) if self.model.__name__ in _PLACES else {}
         choice = find_model(self.model, self.outer[:-1])
         families = get_model_fields(choice if choice and choice.__name__ in _CHOICES else None)
         for number, (pattern, field) in enumerate(paths.items()):
@@ -196,7 +202,7 @@ class UnknownKey:
             ):
                 continue
             has_parent, suits = get_nested(root, path[:-1]) is not None, _suits(field, self.value)
-            is_sure = suits and (has_parent or _can_stand_alone(pattern, self.value))
+            is_sure = suits and (has_parent or _can_stand_alone(paths, pattern, self.value))
             is_plausible = suits or self.is_change or type(self.value) in map(type, field.examples or ())
             if is_sure or (is_plausible and path[-1] == self.name):
                 shared = sum(here[:depth] == path[:depth] for depth in range(1, len(path)))
@@ -337,17 +343,17 @@ def _parse_call(text: str) -> dict[str, Any]:
 
 
 @cache
-def _list_scenario_paths() -> dict[Loc, FieldInfo]:
+def _list_scenario_paths(scenario: type[BaseModel]) -> dict[Loc, FieldInfo]:
     """Return the fields of a scenario with its map, market and behaviour, by path."""
     paths = {("journey", *path): field for path, field in list_paths(Journey).items()}
-    return paths | list_paths(import_format().ScenarioFile)
+    return paths | list_paths(scenario)
 
 
-def _can_stand_alone(pattern: Loc, value: Any) -> bool:
+def _can_stand_alone(paths: Mapping[Loc, FieldInfo], pattern: Loc, value: Any) -> bool:
     """Return whether a key is valid in a section that the scenario does not have yet."""
     if len(pattern) < 3 or "*" in pattern or pattern[0] == "behaviour":
         return "*" not in pattern
-    return len(pattern) == 3 and is_valid_for(_list_scenario_paths()[pattern[:2]], {pattern[-1]: value})
+    return len(pattern) == 3 and is_valid_for(paths[pattern[:2]], {pattern[-1]: value})
 
 
 def _suits(field: FieldInfo, value: Any) -> bool:

@@ -55,7 +55,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import gettext_noop
-from journeysim.tables import Span, is_weekday_placeholder
+from journeysim.tables.cell_dates import Span, is_weekday_placeholder
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import MINUTES_PER_DAY
 

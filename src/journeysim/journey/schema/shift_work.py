@@ -45,7 +45,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import gettext_noop
-from journeysim.tables import Span
+from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import MINUTES_PER_DAY
 
 _STATUTORY_BREAKS_MIN = ((540, 45), (360, 30))

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
-    from journeysim.answer import Run
+    from journeysim.answer.run_result import Run
     from journeysim.journey.schema.model import Journey
 
 
@@ -19,7 +19,7 @@ class JourneyShortcuts:
 
     def run(self: Any, **settings: Any) -> Run:
         """Simulate this map. The arguments, such as ``options`` and ``days``, are as in `journeysim.run`."""
-        from journeysim.answer import run
+        from journeysim.answer.finished_run import run
 
         return run(self, **settings)
 

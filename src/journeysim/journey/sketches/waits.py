@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from journeysim.journey import RESEARCH_KEYS
+from journeysim.journey.schema.touchpoints import RESEARCH_KEYS
 from journeysim.language import _, lazy_format, translate_plural
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.model import Link, Note, Sketch, Step, WrittenDuration, add_durations

@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.branch import SimulatedDays, merge_names
+from journeysim.branch.batches import SimulatedDays
+from journeysim.branch.metrics import merge_names
 from journeysim.market.customers.flows import CustomerFlows, merge_our_cohorts
 from journeysim.market.customers.state import OURS, State
 from journeysim.utils.units import FloatArray, IntArray

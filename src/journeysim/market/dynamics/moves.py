@@ -14,7 +14,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import DrawCache, DrawId, RandomStreams
+from journeysim.branch.sampling.catchment import DrawCache
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import BankAttraction, WordArray, market_loops
 from journeysim.market.customers.flows import CustomerFlows, count_cells, find_cells
 from journeysim.market.customers.satisfaction import join_bank

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.moves import BankMoves, ChurnChoiceModel
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY

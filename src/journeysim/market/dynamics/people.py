@@ -7,7 +7,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Catchment, DrawId, RandomStreams, normal_quantile
+from journeysim.branch.sampling.catchment import Catchment
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, normal_quantile
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import NOT_GIVEN, find_node_attributes
 from journeysim.market.parameters.behaviour import Behaviour

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch import DrawCache, RandomStreams
+from journeysim.branch.sampling.catchment import DrawCache
+from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.satisfaction import Visits, require_bad_moment
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.newcomers import CHOICES, HEARD_CHOICES

@@ -10,15 +10,15 @@ from itertools import chain
 
 import numpy as np
 
-from journeysim.branch import (
+from journeysim.branch.demand.demand_shift import (
     ExpectedVisits,
-    has_unstaffed_touchpoints,
+    count_out_of_hours_visits,
     is_accepting_customers,
     shift_visits_to_open_days,
 )
-from journeysim.branch.demand.demand_shift import count_out_of_hours_visits
-from journeysim.journey import Journey
+from journeysim.branch.demand.unstaffed import has_unstaffed_touchpoints
 from journeysim.journey.checks.own_shifts import count_days_to_reopening
+from journeysim.journey.schema.model import Journey
 from journeysim.market.settings import MarketBranch, TimelineMonth
 from journeysim.utils.identity_key import IdentityKey
 from journeysim.utils.units import FloatArray

@@ -16,7 +16,8 @@ import polars as pl
 from journeysim.errors import InputError
 from journeysim.market.network.columns import find_node_columns, find_tie_columns, read_ids, unfold_ties
 from journeysim.market.network.graph_files import split_graph
-from journeysim.tables import DataFileError, to_polars
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.rows import to_polars
 
 _KEY = "market.network"
 

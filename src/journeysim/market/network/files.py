@@ -12,7 +12,8 @@ from pathlib import Path
 import polars as pl
 
 from journeysim.errors import InputError, Problem
-from journeysim.journey import Document, Loc, data_fault_to_problem, find_data_file
+from journeysim.journey.data_files import data_fault_to_problem, find_data_file
+from journeysim.journey.yaml.reader import Document, Loc
 from journeysim.language import lazy_format
 from journeysim.market.network.columns import (
     find_node_columns,
@@ -26,7 +27,10 @@ from journeysim.market.network.edge_list import EdgeList, NetworkTable, build_ed
 from journeysim.market.network.graph import Network
 from journeysim.market.network.graph_files import UnknownFormatError, parse_graph
 from journeysim.market.network.schema import NetworkForm
-from journeysim.tables import DataFile, DataFileError, RawTable, is_table_name, read_loose_table, read_text
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.loose_tables import read_loose_table, read_text
+from journeysim.tables.rows import DataFile, is_table_name
+from journeysim.tables.spreadsheets import RawTable
 
 MAX_NETWORK_ROWS = 20_000_000
 _NETWORK_FILE = re.compile(

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, market_loops
 from journeysim.utils.identity_key import EqualByContent
 from journeysim.utils.units import BoolArray, FloatArray, IntArray

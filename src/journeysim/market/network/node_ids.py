@@ -12,7 +12,7 @@ from journeysim.errors import RuleError
 from journeysim.language import lazy_format
 from journeysim.market.network.columns import read_ids
 from journeysim.market.network.graph import Network
-from journeysim.tables import to_polars
+from journeysim.tables.rows import to_polars
 
 
 def list_person_ids(network: Network) -> pl.Series:

@@ -18,7 +18,10 @@ from typing import Any
 
 from journeysim.errors import preview_value
 from journeysim.language import lazy_format
-from journeysim.tables import MAX_ROWS, DataFileError, parse_number, preview_rows
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.limits import MAX_ROWS
+from journeysim.tables.plain_text import parse_number
+from journeysim.tables.spreadsheets import preview_rows
 
 _HEADING = re.compile(r"(?m)^[ \t]*(\* ?([A-Za-z]+).*)")
 _COMMENT = re.compile(r'(?m)^[ \t]*(?:%|#|//|/\*).*|[ \t]%[^"\n]*$')

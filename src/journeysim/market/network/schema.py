@@ -7,8 +7,9 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field, model_validator
 
-from journeysim.branch import RandomStreams
-from journeysim.journey import (
+from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.journey.yaml.keys import Key
+from journeysim.journey.yaml.scalars import (
     PositiveCount,
     Share,
     StrictModel,
@@ -17,7 +18,6 @@ from journeysim.journey import (
     make_value_error,
     union_tag,
 )
-from journeysim.journey.yaml.keys import Key
 from journeysim.language import join_names, lazy_format
 from journeysim.market.network.graph import (
     DegreeStatistics,

@@ -18,29 +18,24 @@ from pydantic import BeforeValidator, Field, PrivateAttr, TypeAdapter, Validatio
 from pydantic.fields import FieldInfo
 
 from journeysim.errors import Problem, preview_value
-from journeysim.experience import ExperienceRules, Score
-from journeysim.journey import (
-    SHARES_TOLERANCE,
+from journeysim.experience.parameters import ExperienceRules, Score
+from journeysim.journey.schema.distributions import SHARES_TOLERANCE
+from journeysim.journey.schema.problems import describe_requirement, make_problem
+from journeysim.journey.yaml.keys import Key
+from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any
+from journeysim.journey.yaml.scalars import (
     Count,
-    Document,
     Id,
-    Loc,
     NonNegative,
     Positive,
     Rate,
     Share,
     StrictModel,
     Text,
-    describe_requirement,
     discriminate_by_shape,
-    format_loc,
-    get_nested,
-    make_problem,
     make_value_error,
-    overlaps_any,
     union_tag,
 )
-from journeysim.journey.yaml.keys import Key
 from journeysim.language import lazy_format
 from journeysim.market.parameters.hazard_ratio import RatioIfKnown
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm

@@ -10,7 +10,7 @@ from typing import Annotated
 
 from pydantic import PlainValidator, WithJsonSchema
 
-from journeysim.journey import make_value_error
+from journeysim.journey.yaml.scalars import make_value_error
 
 HAZARD_RATIO_PATH = "churn.hazard_ratio_per_minute"
 HAZARD_RATIO_NAME = "hazard_ratio"

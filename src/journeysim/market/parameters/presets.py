@@ -21,28 +21,21 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
 from journeysim.errors import InputError, Problem, preview_value, suggest_name
-from journeysim.journey import (
-    Document,
-    Loc,
-    Patch,
-    adopt_names,
-    apply_patches,
+from journeysim.journey.patching.documents import apply_patches
+from journeysim.journey.schema.changes import read_patches
+from journeysim.journey.schema.json_schema import to_json_schema
+from journeysim.journey.schema.mends import UnknownKey
+from journeysim.journey.schema.patches import Patch
+from journeysim.journey.schema.problems import (
     convert_validation_error,
-    expand_percentages,
     format_first_change,
-    format_loc,
-    format_map_duration,
-    get_nested,
     make_problem,
-    parse_document,
-    parse_duration,
-    read_patches,
     read_referenced_file,
     sort_problems,
-    to_json_schema,
 )
-from journeysim.journey.schema.mends import UnknownKey
-from journeysim.journey.yaml.key_names import import_format
+from journeysim.journey.schema.short_forms import expand_percentages
+from journeysim.journey.yaml.reader import Document, Loc, adopt_names, format_loc, get_nested, parse_document
+from journeysim.journey.yaml.scalars import format_map_duration, parse_duration
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour
 from journeysim.market.parameters.former_presets import (
@@ -475,7 +468,7 @@ def _suggest_choice_key(scenario: Document, loc: Loc) -> str:
     if loc[-1] in _BEHAVIOUR_KEYS or "." in str(loc[-1]):
         change = format_first_change(f"{BEHAVIOUR_KEY}.{loc[-1]}", get_nested(scenario.data, loc))
         return lazy_format("move it under set at the top of the scenario, as {}", change)
-    return UnknownKey(scenario, import_format().ScenarioFile, loc).find_mend().hint
+    return UnknownKey(scenario, UnknownKey.get_scenario_format(), loc).find_mend().hint
 
 
 def _read_behaviour_choice(

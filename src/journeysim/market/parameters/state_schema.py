@@ -6,8 +6,15 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field, model_validator
 
-from journeysim.journey import Id, NonNegative, PositiveCount, Share, StrictModel, make_value_error
 from journeysim.journey.yaml.keys import Key
+from journeysim.journey.yaml.scalars import (
+    Id,
+    NonNegative,
+    PositiveCount,
+    Share,
+    StrictModel,
+    make_value_error,
+)
 from journeysim.language import gettext_noop
 
 MAX_STATES = 20

@@ -8,7 +8,7 @@ from typing import NamedTuple, Self
 
 from pydantic import Field, model_validator
 
-from journeysim.journey import PositiveCount, Share, StrictModel, make_value_error
+from journeysim.journey.yaml.scalars import PositiveCount, Share, StrictModel, make_value_error
 
 SURVEY_PATH_PREFIX = "market.survey."
 RECOMMENDED, WARNED, NEW_CUSTOMERS = "recommended_us", "warned_against_us", "new_customers_by_recommendation"

@@ -8,8 +8,10 @@ from math import ceil
 
 import numpy as np
 
-from journeysim.branch import CaseTotals, count_warm_up_days
-from journeysim.journey import Journey, has_outcome_values
+from journeysim.branch.cases.totals import CaseTotals
+from journeysim.branch.cases.warm_up import count_warm_up_days
+from journeysim.journey.checks.outcomes import has_outcome_values
+from journeysim.journey.schema.model import Journey
 from journeysim.market.customers.state import OURS
 from journeysim.market.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
 from journeysim.market.settings import MONTHS_PER_YEAR, Market

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
-from journeysim.experience import HARM_CAUSES
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
+from journeysim.experience.visits import HARM_CAUSES
 from journeysim.market.customers.satisfaction import TYPICAL_CASES, Visits, update_satisfaction
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.option_state import OptionState

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 
 import numpy as np
 
-from journeysim.branch import Metric
+from journeysim.branch.metrics import Metric
 from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.parameters.behaviour import MoneyRules
 from journeysim.market.projection.programme_controls import NPV_METRICS, WITHOUT_EFFECT

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch import RandomStreams
+from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.satisfaction import VisitReaction, Visits, compute_complaint_share
 from journeysim.market.customers.state import OURS
 from journeysim.market.retention.programmes import apply_filters, iter_active_programmes

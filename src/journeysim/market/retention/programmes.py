@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.settings import CALIBRATION_MONTHS, Market, count_whole_months

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams, hash_name
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.market.customers.flows import RETAINED_COHORT, CustomerFlows
 from journeysim.market.customers.members import (
     JOINED,

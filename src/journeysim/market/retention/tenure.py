@@ -22,7 +22,7 @@ from functools import cached_property
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
 from journeysim.market.settings import MONTHS_PER_YEAR, Market

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field, fields, is_dataclass, replace
-from typing import Any, TypeVar
+from typing import Any, ClassVar, TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from journeysim.branch import DrawId, OwnRules, RandomStreams
+from journeysim.branch.engines.custom_rules import OwnRules
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.errors import RuleError
+from journeysim.hints import HintsAtNames
 from journeysim.language import lazy_format
 from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids, order_by_person
-from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.utils.guesses import HintsAtAttributes
+from journeysim.market.word_of_mouth.interface import NODE_GUESSES, Exposures, MarketMonth
+from journeysim.utils.guesses import Guesses
 from journeysim.utils.units import FloatArray, IntArray
 
 T = TypeVar("T")
@@ -22,7 +24,7 @@ _MAX_HOPS = 1000
 
 
 @dataclass(frozen=True)
-class Customers(HintsAtAttributes):
+class Customers(HintsAtNames):
     """Our customers at the end of a month, as passed to a user-defined churn function.
 
     Arrays have shape (customers,).
@@ -49,6 +51,11 @@ class Customers(HintsAtAttributes):
     horizon_month: int
     luck: RandomStreams = field(repr=False)
     network: Network | None = field(default=None, repr=False)
+
+    _guesses: ClassVar[Guesses] = {
+        "customers.person": "customer_id",
+        "customers.node_id or customers.node_values(graph, attribute)": NODE_GUESSES,
+    }
 
     @property
     def node_id(self) -> NDArray[Any]:

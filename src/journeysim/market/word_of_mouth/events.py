@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.branch import DrawId
+from journeysim.branch.sampling.streams import DrawId
 from journeysim.market.customers.shock import shock_customers
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, MarketMonth, StoryBatch
 from journeysim.market.word_of_mouth.reputation import Broadcast

@@ -7,24 +7,28 @@ after the warm-up, and it draws random numbers from ``month.uniform``.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any, ClassVar, Protocol
 
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.branch import ColumnArrays, DrawId, RandomStreams
+from journeysim.branch.sampling.streams import ColumnArrays, DrawId, RandomStreams
 from journeysim.compiled import PersonArray
+from journeysim.hints import HintsAtNames
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids, order_by_person
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.stories import VisitStories, sample_recipients
-from journeysim.utils.guesses import HintsAtAttributes
+from journeysim.utils.guesses import Guesses
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 Integers = NDArray[np.signedinteger[Any]]
 NO_EVENT = -1
+
+NODE_GUESSES = "node nodes ids graph attributes node_attribute node_attributes node_data"
+"""The attributes under which analysts look for the nodes of their network."""
 
 
 @dataclass(frozen=True)
@@ -134,7 +138,7 @@ class Exposures:
 
 
 @dataclass(frozen=True)
-class MarketMonth(HintsAtAttributes):
+class MarketMonth(HintsAtNames):
     """The data that a word-of-mouth model receives for one simulated month.
 
     The data describe the month's stories, visits and people under one what-if option. People are numbered
@@ -169,6 +173,8 @@ class MarketMonth(HintsAtAttributes):
     trace: bool = False  # whether to record exact senders and hops
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
     talkativeness: FloatArray | None = None
+
+    _guesses: ClassVar[Guesses] = {"month.node_id or month.node_values(graph, attribute)": NODE_GUESSES}
 
     @property
     def node_id(self) -> NDArray[Any]:

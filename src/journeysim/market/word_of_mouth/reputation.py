@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, SignArray, market_loops, month_passes
 from journeysim.market.customers.satisfaction import VisitReaction, Visits
 from journeysim.market.customers.state import State

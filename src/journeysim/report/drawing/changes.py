@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.report.drawing.formats import (
     ShownValue,
@@ -20,8 +20,7 @@ from journeysim.report.drawing.formats import (
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.scenario import Option, Scenario
-from journeysim.scenario.scenario import resolve_option_name
+from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
 from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from journeysim.journey import Journey
 from journeysim.journey.schema.guesses import list_guesses
+from journeysim.journey.schema.model import Journey
 from journeysim.language import LANGUAGES, get_translations
 
 GUESS_MARK = "?"

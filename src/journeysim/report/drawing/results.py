@@ -9,8 +9,11 @@ from operator import add
 
 import numpy as np
 
-from journeysim.answer import OptionResult, Run, Scorecard, get_samples
-from journeysim.branch import compile_map
+from journeysim.answer.estimates.compared_run import get_samples
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.run_result import Run
+from journeysim.branch.model.plan import compile_map
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
 from journeysim.report.drawing.saved_steps import WITHDRAWN

@@ -12,17 +12,17 @@ from collections.abc import Callable
 import numpy as np
 import polars as pl
 
-from journeysim.branch import DELAY_ARROW, UNSERVED_OUTCOME_NAMES, DrawId, RandomStreams, normal_quantile
+from journeysim.branch.model.funnel import DELAY_ARROW
+from journeysim.branch.model.plan import UNSERVED_OUTCOME_NAMES
 from journeysim.branch.sampling.durations import draw_minutes
-from journeysim.experience import (
-    SATISFIED_THRESHOLD,
-    SELF_SERVICE_CHANNELS,
-    ExperienceRules,
-    condition_factor,
-    wait_score,
-)
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, normal_quantile
 from journeysim.experience.outcomes import score_notice
-from journeysim.journey import BUILT_IN_OUTCOMES, Distribution, Journey, parse_time_limit
+from journeysim.experience.parameters import ExperienceRules
+from journeysim.experience.perception import SELF_SERVICE_CHANNELS, condition_factor, wait_score
+from journeysim.experience.visits import SATISFIED_THRESHOLD
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, parse_time_limit
 from journeysim.utils.units import TICKS_PER_MINUTE
 
 _STREAMS = RandomStreams(0, 0)

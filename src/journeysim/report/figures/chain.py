@@ -6,12 +6,11 @@ from typing import Any, NamedTuple
 
 from matplotlib.figure import Figure
 
-from journeysim.answer import NPV, format_signed
-from journeysim.answer.estimates.comparison import RETENTION
+from journeysim.answer.estimates.comparison import NPV, RETENTION
 from journeysim.answer.estimates.gain_sources import FROM_COSTS, FROM_KEPT
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.short.money_rows import BEHIND_YEAR, NPV_RANGE, PAYBACK_YEAR
-from journeysim.answer.wording.figures import UNCERTAIN_MARK
+from journeysim.answer.wording.figures import UNCERTAIN_MARK, format_signed
 from journeysim.language import _
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.formats import format_option_name

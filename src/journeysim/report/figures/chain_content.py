@@ -6,11 +6,12 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from journeysim.answer import CUSTOMERS, NPV, MetricKey, Run
 from journeysim.answer.decision.records import Verdict
 from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
+    CUSTOMERS,
     GOOD_STORIES,
+    NPV,
     RETENTION,
     SUCCESS_RATE,
     SUCCESSES,
@@ -29,9 +30,10 @@ from journeysim.answer.estimates.gain_sources import (
     split_customers,
     split_npv,
 )
-from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.cells import AnswerRow, Cell, format_overall, format_row
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
@@ -41,7 +43,7 @@ from journeysim.language import LocalisedText, _, get_language, gettext_noop, us
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.report.figures.board import NO_TONE
-from journeysim.scenario import find_option_effect
+from journeysim.scenario.effects import find_option_effect
 from journeysim.utils.tones import TONES, Tone
 
 _HEADINGS = {

@@ -11,7 +11,8 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from journeysim.answer import Run, estimate_retention
+from journeysim.answer.derived import estimate_retention
+from journeysim.answer.run_result import Run
 from journeysim.errors import suggest_name
 from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.report.caller_axes import AxesLike

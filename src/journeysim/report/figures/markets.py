@@ -10,9 +10,10 @@ import polars as pl
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from journeysim.answer import Run, format_part_name
+from journeysim.answer.metric_columns import format_part_name
+from journeysim.answer.run_result import Run
 from journeysim.language import Language, _, gettext_noop, use_language
-from journeysim.market import format_flow_name
+from journeysim.market.projection.records import format_flow_name
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (

@@ -10,7 +10,8 @@ import numpy as np
 import polars as pl
 from matplotlib.figure import Figure
 
-from journeysim.answer import Run, choose_satisfaction_metric
+from journeysim.answer.estimates.comparison import choose_satisfaction_metric
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.language import Language, _, gettext_noop, join_sentences, use_language
 from journeysim.report.caller_axes import AxesLike

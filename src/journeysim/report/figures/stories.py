@@ -14,18 +14,21 @@ from matplotlib.figure import Figure
 from matplotlib.gridspec import SubplotSpec
 from matplotlib.lines import Line2D
 
-from journeysim.answer import Run
 from journeysim.answer.renewal import renew_run
+from journeysim.answer.run_result import Run
 from journeysim.errors import suggest_name
 from journeysim.language import Language, _, use_language
-from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
+from journeysim.market.network.graph import Network
+from journeysim.market.network.node_ids import list_person_ids
+from journeysim.market.network.schema import NetworkForm
+from journeysim.market.projection.records import OUR_BANK_NAME
+from journeysim.market.settings import Market, add_months
 from journeysim.report.caller_axes import AxesLike, get_target_axes
 from journeysim.report.figures.curves import draw_curves, format_percent, select_curves
 from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
-from journeysim.scenario import Option
-from journeysim.scenario.scenario import resolve_option_name
+from journeysim.scenario.scenario import Option, resolve_option_name
 from journeysim.utils.tones import BETTER, WORSE
 from journeysim.utils.units import FloatArray
 

@@ -9,7 +9,10 @@ from typing import Any
 import numpy as np
 from matplotlib.figure import Figure
 
-from journeysim.answer import MetricKey, Run, VariantComparison, format_range_heading
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.run_result import Run
+from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.answer.wording.figures import format_range_heading
 from journeysim.language import Language, _, use_language
 from journeysim.metric_table import LINKS
 from journeysim.report.caller_axes import AxesLike

@@ -7,14 +7,10 @@ from math import ceil, nan
 import numpy as np
 from matplotlib.figure import Figure
 
-from journeysim.answer import (
-    CUSTOMERS,
-    DAYS_TO_RESOLUTION,
-    MetricKey,
-    Scorecard,
-    VariantComparison,
-    choose_satisfaction_metric,
-)
+from journeysim.answer.estimates.comparison import CUSTOMERS, DAYS_TO_RESOLUTION, choose_satisfaction_metric
+from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.language import Language, _, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.options import build_metric_label

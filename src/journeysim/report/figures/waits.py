@@ -11,7 +11,7 @@ from matplotlib.ticker import MaxNLocator, PercentFormatter
 
 from journeysim.errors import InputError
 from journeysim.language import Language, _, gettext_noop, use_language
-from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, create_panels, open_figure
 from journeysim.utils.units import FloatArray

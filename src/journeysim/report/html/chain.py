@@ -8,30 +8,29 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 
-from journeysim.answer import (
+from journeysim.answer.derived import compute_very_satisfied_share, estimate_retention
+from journeysim.answer.estimates.comparison import (
     CUSTOMERS,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
     SATISFIED_CASES,
     SERVICE_LEVEL,
-    EffectSize,
-    MetricKey,
-    OptionResult,
-    Scorecard,
-    compute_very_satisfied_share,
-    estimate_retention,
+)
+from journeysim.answer.estimates.effects import EffectSize, MetricEffect, compare_options
+from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.remarks import format_days_phrase
+from journeysim.answer.tables.bases import explain_bases
+from journeysim.answer.wording.figures import (
     format_change,
-    format_days_phrase,
     format_level,
     format_need,
     format_signed,
     format_target,
     format_value,
 )
-from journeysim.answer.estimates.effects import MetricEffect, compare_options
-from journeysim.answer.tables.bases import explain_bases
 from journeysim.language import _, join_sentences, translate_name
-from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.report.html.chain_money import build_money_part
 from journeysim.report.html.chain_parts import (
     ChainContext,

@@ -5,19 +5,19 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from journeysim.answer import (
-    DAILY_NET_VALUE,
-    NPV,
-    OptionResult,
-    Scorecard,
-    format_currency,
+from journeysim.answer.estimates.comparable_metrics import DAILY_NET_VALUE, count_open_days_per_year
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.gain_sources import find_turning_year
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.metric_columns import format_currency
+from journeysim.answer.short.accounts import build_account, round_amount
+from journeysim.answer.wording.figures import (
+    append_unit,
+    format_amount,
     format_entered_money,
     format_option_npv,
 )
-from journeysim.answer.estimates.comparable_metrics import count_open_days_per_year
-from journeysim.answer.estimates.gain_sources import find_turning_year
-from journeysim.answer.short.accounts import build_account, round_amount
-from journeysim.answer.wording.figures import append_unit, format_amount
 from journeysim.language import _, translate_name
 from journeysim.report.figures.chain_content import judge_parts, name_part
 from journeysim.report.html.chain_parts import (

@@ -6,7 +6,9 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from journeysim.answer import OptionResult, Scorecard, add_full_stop, format_name_preview
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.metric_columns import add_full_stop, format_name_preview
 from journeysim.answer.short.answer import rank_rows
 from journeysim.language import _, translate_name
 from journeysim.report.html.page_charts import BarChart, LineChart, Series

@@ -9,22 +9,16 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
-from journeysim.answer import (
-    Finding,
-    OptionResult,
-    Run,
-    Scorecard,
-    TechnicalNote,
-    add_full_stop,
-    decide,
-    describe_option,
-    describe_verdict,
-    format_money,
-)
-from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.recommendation import describe_changes
+from journeysim.answer.decision.decide import decide
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard, get_scorecard
+from journeysim.answer.metric_columns import add_full_stop, format_money
+from journeysim.answer.recommendation import describe_changes, describe_option, describe_verdict
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.tables.details import list_remarks
+from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.answer.wording.settings import name_setting
 from journeysim.language import _, capitalise, join_sentences, translate_name
 from journeysim.report.figures.chain import ChainImage, encode_chain

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.answer import Run, recommend_option
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, translate_name
 from journeysim.report.drawing.paint import paint_drawing

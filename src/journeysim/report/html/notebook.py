@@ -18,12 +18,9 @@ from typing import Any
 
 from matplotlib.figure import Figure
 
-from journeysim.answer import (
-    Run,
-    VariantComparison,
-    add_full_stop,
-    describe_sampling,
-)
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.remarks import describe_sampling
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
 from journeysim.answer.tables.details import (
@@ -33,12 +30,16 @@ from journeysim.answer.tables.details import (
     list_remarks,
 )
 from journeysim.answer.tables.summaries import drop_repeated_notes
-from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
+from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.journey.calendar.days import format_span, is_by_day
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.language.python_terms import name_arguments
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure, use_default_style
-from journeysim.scenario import Scenario
+from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, truncate
 from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from journeysim.answer import (
-    CUSTOMERS,
-    EffectSize,
-    OptionResult,
-    Scorecard,
-    format_money,
-    format_need,
-)
+from journeysim.answer.estimates.comparison import CUSTOMERS
+from journeysim.answer.estimates.effects import EffectSize
 from journeysim.answer.estimates.gain_sources import FROM_KEPT, FROM_WON, split_npv
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.metric_columns import format_money
+from journeysim.answer.wording.figures import format_need
 from journeysim.language import _, join_names, join_sentences, translate_lazy
-from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.projection.complaint_cost import COMPLAINT_COST
+from journeysim.market.settings import MONTHS_PER_YEAR
 
 
 def explain_npv(card: Scorecard, option: OptionResult) -> str:

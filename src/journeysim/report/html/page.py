@@ -9,27 +9,24 @@ from __future__ import annotations
 import math
 from pathlib import Path
 
-from journeysim.answer import (
-    Comparison,
-    Run,
-    VariantComparison,
-    build_case_tables,
+from journeysim.answer.estimates.comparison import choose_satisfaction_metric
+from journeysim.answer.estimates.results import Comparison
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.metric_columns import describe_main_results, select_headline_columns
+from journeysim.answer.recommendation import describe_option, list_option_findings
+from journeysim.answer.remarks import describe_annualisation, describe_sampling
+from journeysim.answer.run_result import Run
+from journeysim.answer.tables.cases import build_case_tables
+from journeysim.answer.tables.funnel import build_funnels, describe_funnel
+from journeysim.answer.tables.summaries import (
     build_contrasts_table,
     build_detail_tables,
     build_differences_table,
-    build_funnels,
     build_observed_table,
     build_options_table,
-    choose_satisfaction_metric,
-    describe_annualisation,
-    describe_funnel,
-    describe_main_results,
-    describe_sampling,
-    select_headline_columns,
+    drop_repeated_notes,
 )
-from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.recommendation import describe_option, list_option_findings
-from journeysim.answer.tables.summaries import drop_repeated_notes
+from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.language import (
     Language,
     _,
@@ -55,9 +52,8 @@ from journeysim.report.html.page_sections import (
     tabulate_compared_options,
 )
 from journeysim.report.html.variant_report import render_variant_page
-from journeysim.running import get_run_header
-from journeysim.scenario import to_yaml
-from journeysim.utils.files import write_atomically
+from journeysim.running.outcome import get_run_header
+from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.tones import SEVERAL_OPTION_COLOURS
 
 MIN_OPTIONS_FOR_OVERVIEW = 6

@@ -9,24 +9,24 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from journeysim.answer import (
-    OptionResult,
-    Run,
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.metric_columns import format_currency
+from journeysim.answer.remarks import (
     SourceKind,
     classify_source,
     collect_assumptions,
     describe_preset,
-    format_currency,
     format_source,
 )
+from journeysim.answer.run_result import Run
 from journeysim.errors import Problem, format_inline_value
-from journeysim.experience import ExperienceRules
-from journeysim.journey import get_nested
+from journeysim.experience.parameters import ExperienceRules
+from journeysim.journey.yaml.reader import get_nested
 from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
-from journeysim.market import BehaviourParameter
+from journeysim.market.parameters.presets import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
-from journeysim.scenario import Option, Scenario, list_sampled_parameters
-from journeysim.scenario.sampled_parameters import list_central_parameters
+from journeysim.scenario.sampled_parameters import list_central_parameters, list_sampled_parameters
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import list_real_removals
 from journeysim.utils.text_tables import DataTable
 

@@ -11,17 +11,15 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.answer import (
-    DAILY_NET_VALUE,
-    OptionResult,
-    Scorecard,
-    add_full_stop,
-    describe_payoff,
-    format_range_heading,
-)
+from journeysim.answer.estimates.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.estimates.comparison import STAFF_HOURS
+from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.recommendation import describe_payoff
 from journeysim.answer.short.cells import AnswerRow
+from journeysim.answer.wording.figures import format_range_heading
 from journeysim.language import _, join_sentences, translate_name
 from journeysim.report.figures.chain_content import get_drawn_value
 from journeysim.report.figures.options import DOT_NOTE, compute_dot_diameter, compute_swarm_offsets

@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
-from journeysim.answer import VariantComparison, recommend_option
-from journeysim.journey import Document, adopt_names
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.journey.yaml.reader import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template

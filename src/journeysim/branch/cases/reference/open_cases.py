@@ -13,7 +13,7 @@ from journeysim.branch.cases.reference.time_limits import CaseLimits
 from journeysim.branch.cases.reference.timers import END, Timers
 from journeysim.branch.cases.reference.waits import FileQueue, Strand, WaitingCase
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.utils.units import BoolArray
 
 WITHDRAWN_NAME, UNSERVED_NAME, OTHER_NAME = BUILT_IN_OUTCOMES

@@ -34,7 +34,7 @@ from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
-from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.utils.units import NEVER, BoolArray, IntArray
 
 

@@ -9,7 +9,7 @@ from journeysim.branch.engines.steps import StepArrays
 from journeysim.branch.model.day_plan import OpenDay, ServerSchedule
 from journeysim.branch.sampling.absence import draw_outside_rosters
 from journeysim.branch.sampling.draws import Draws
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 
 
 def list_spare_staff(

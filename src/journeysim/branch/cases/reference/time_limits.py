@@ -7,7 +7,8 @@ from datetime import date, timedelta
 from functools import cached_property
 
 from journeysim.branch.cases.delays import count_calendar_days
-from journeysim.journey import Journey, parse_time_limit
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import parse_time_limit
 
 
 @dataclass

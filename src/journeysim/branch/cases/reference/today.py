@@ -16,7 +16,7 @@ from journeysim.branch.cases.timing import Timing
 from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.arrivals import ANONYMOUS
-from journeysim.journey import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import TICKS_PER_MINUTE
 
 

@@ -1,10 +1,10 @@
-"""Exported functions that also accept the arguments of version 0.8.0, which needed fewer parameters."""
+"""Exports of ``experience`` that also accept the arguments of 0.8.0, which needed fewer parameters."""
 
 from __future__ import annotations
 
 import warnings
 
-from journeysim.branch import SimulatedDays
+from journeysim.branch.batches import SimulatedDays
 from journeysim.experience.outcomes import (
     FeltEndings,
     add_outcome_scores as _add_outcome_scores,
@@ -12,6 +12,7 @@ from journeysim.experience.outcomes import (
 )
 from journeysim.experience.parameters import ExperienceRules, WaitingRules
 from journeysim.experience.visits import VisitScores
+from journeysim.market.parameters.presets import default_behaviour
 
 
 def add_outcome_scores(
@@ -30,8 +31,6 @@ def _complete_rules(rules: ExperienceRules | WaitingRules | None) -> ExperienceR
     """Take any missing parameters from the default behaviour, with a warning."""
     if isinstance(rules, ExperienceRules):
         return rules
-    from journeysim.market import default_behaviour
-
     message = "pass the whole behaviour as `rules`; the missing parameters are taken from the default one"
     warnings.warn(message, DeprecationWarning, stacklevel=3)
     return default_behaviour().model_copy(update={} if rules is None else {"waiting": rules})

@@ -2,23 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise, product
-from typing import Any, ClassVar
+from typing import Any
 
 import numpy as np
 from pydantic import ValidationError
 
 from journeysim.errors import InputError
+from journeysim.journey.checks.routes import compute_case_steps
+from journeysim.journey.checks.workload import compute_arrival_mix
+from journeysim.journey.load import build_journey
 from journeysim.journey.schema.distributions import MAX_INLINE_VALUES, Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import replace_working_days
 from journeysim.journey.yaml.reader import Document, Loc, get_nested, with_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, make_value_error, parse_duration
-from journeysim.utils.units import FloatArray
 
 
 @dataclass
@@ -29,10 +30,6 @@ class WrittenDistribution:
     loc: Loc
     parsed: Distribution  # without the values of its files
     in_working_days: bool
-    # The ``load`` module sets these, because the schema cannot import it or the checks.
-    build_map: ClassVar[Callable[[Document], Journey]]
-    compute_mix: ClassVar[Callable[[Journey], FloatArray]]
-    compute_steps: ClassVar[Callable[[Journey], FloatArray]]
 
     @classmethod
     def read(cls, document: Document, loc: Loc) -> WrittenDistribution | None:
@@ -73,7 +70,7 @@ class WrittenDistribution:
     @cached_property
     def _journey(self) -> Journey:
         try:
-            return WrittenDistribution.build_map(self.document)
+            return build_journey(self.document, as_sketch=True)
         except InputError:
             raise make_value_error(
                 "this change needs the rest of the map to be valid",
@@ -111,13 +108,13 @@ class WrittenDistribution:
 
 def _weigh_customers(journey: Journey, loc: Loc) -> dict[tuple[str, str], float]:
     """Return how often a setting applies to each segment and need, per arriving customer."""
-    weights = WrittenDistribution.compute_mix(journey).ravel()
+    weights = compute_arrival_mix(journey).ravel()
     is_here = [
         loc[:2] in (("touchpoints", name), *(("queues", line) for line in journey.lines_of(step)))
         for name, step in journey.touchpoints.items()
     ]
     if any(is_here):
-        weights = weights * WrittenDistribution.compute_steps(journey)[is_here].sum(axis=0)
+        weights = weights * compute_case_steps(journey)[is_here].sum(axis=0)
     named = dict(pairwise(loc))
     only_segment, only_need = named.get("segments", named.get("by_segment")), named.get("by_need")
     return {
