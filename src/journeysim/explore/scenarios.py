@@ -29,6 +29,7 @@ from journeysim.language import (
 )
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.scenario.custom_code import refuse_processes
+from journeysim.scenario.file_format import OptionFile, ScenarioFile
 from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.revisions import apply_arguments
@@ -48,12 +49,12 @@ Source = Scenario | Journey | str | Path | Mapping[str, Any]
 
 WHAT_IF = "What if"
 
-_COMPARISON_KEYS = ("description", "options", "baseline", "grid", "contrasts", "variants", "replications")
+_COMPARISON_KEYS = ScenarioFile.list_keys("comparison")
 """The keys of a scenario that describe its own comparison, which the what-if replaces."""
-_DATED_OPTION_KEYS = ("period", "half_life_months", "new_customers")
-_LASTING_KEYS = ("add", "remove", "cost_per_year", "cost_once")
+_DATED_OPTION_KEYS = (*OptionFile.list_keys("dated"), *OptionFile.list_keys("recruits"))
+_LASTING_KEYS = OptionFile.list_keys("lasting", "price")
 """The keys of a baseline that another option cannot undo by setting a value."""
-_FILE_KEYS = ("journey", "behaviour", "file")
+_FILE_KEYS = (*ScenarioFile.list_keys("document"), "file")  # any other file is named under `file`
 
 
 @dataclass(frozen=True)

@@ -178,16 +178,16 @@ class LessonFile(StrictModel):
         examples=["one-teller-ill.yaml"],
     )
     language: Language = Field("en", description="Language of the texts and page.", examples=["zh"])
-    journey: Annotated[MapOrFile, Key(holds="Journey")] = Field(
+    journey: Annotated[MapOrFile, Key("document", holds="Journey")] = Field(
         description="The journey map, as a file name or inline.",
         examples=["../journeys/city-branch.yaml"],
     )
-    behaviour: Annotated[Text | None, Key(holds="Behaviour")] = Field(
+    behaviour: Annotated[Text | None, Key("document", holds="Behaviour")] = Field(
         None,
         description="A behaviour preset or file.",
         examples=["evidence"],
     )
-    seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
+    seed: Annotated[int, Strict(), Field(ge=0, lt=2**63), Key("day_only")] = Field(
         1,
         description="Selects the day shown, without affecting the year. `check` says whether it is typical.",
         examples=[7],
@@ -212,12 +212,12 @@ class LessonFile(StrictModel):
         examples=[["a quarter more", "twice as many", "three times as many"]],
     )
     right: PositiveCount = Field(description="Position of the right guess, from 1.", examples=[3])
-    market: SkipValidation[MarketFile | None] = Field(
+    market: Annotated[SkipValidation[MarketFile | None], Key("year_only")] = Field(
         None,
         description='A market, which adds the screen "A year later".',
         examples=[{"customers": 12000, "months": 12}],
     )
-    parameter_sampling: Annotated[SamplingMethod, Key(former="worlds")] = Field(
+    parameter_sampling: Annotated[SamplingMethod, Key("year_only", former="worlds")] = Field(
         "spread",
         description="As in a scenario. With `central` or `none`, the page calls the assumptions exact.",
         examples=["none"],

@@ -50,8 +50,8 @@ YEAR_METRICS = ("customers_end", "told_bad", "lost")
 
 _SIDES = {"today": TODAY, "changed": CHANGED}
 _NO_BAD_STORIES_PATCHES = {"behaviour.word_of_mouth.told_bad": 0, "behaviour.complaints.media_reach": 0}
-_DAY_KEYS = ("journey", "behaviour", "seed")
-_YEAR_KEYS = ("journey", "behaviour", "market", "parameter_sampling")
+_DAY_KEYS = LessonFile.list_keys("document", "day_only")
+_YEAR_KEYS = LessonFile.list_keys("document", "year_only")
 """Keys that a lesson passes to its year's scenario. The lesson's seed selects only the day shown."""
 TEXT_KEYS = ("reveal", "typical", "year", "say")
 """Keys whose texts can contain placeholders for simulated numbers."""

@@ -10,8 +10,12 @@ import numpy as np
 from journeysim.branch.model.plan import BranchPlan, QueuePlan, TouchpointPlan
 from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import BoolArray
+
+_FALLBACK_KEYS = tuple(key for key in Touchpoint.list_keys("failed", "unserved") if key != "if_abandoned")
+"""The routes that are fields of a `TouchpointPlan`. Those after abandonment are in its route table."""
 
 
 @dataclass(frozen=True)
@@ -89,7 +93,7 @@ def _trace_moves(points: Sequence[TouchpointPlan], is_open: BoolArray) -> tuple[
     for number, point in enumerate(points):
         if point.without_customer:
             continue
-        fallbacks = point.if_failed, point.if_balked, point.if_rejected
+        fallbacks = [getattr(point, key) for key in _FALLBACK_KEYS]
         for target in {*point.route.targets.ravel().tolist(), *fallbacks}:
             if target > LEAVE:
                 reaches[number, target % HOLDS_SERVER] = True

@@ -29,6 +29,14 @@ Role = Literal[
     "file",  # can name a data file under ``file``
     "sampled",  # a parameter of word of mouth that can have a range
     "exponential",  # a bare duration here is the mean of an exponential distribution
+    "document",  # can name a YAML file that holds its value
+    "comparison",  # belongs to a scenario's own comparison, and not to the branch or market compared
+    "lasting",  # a change that another option cannot undo by setting a value
+    "dated",  # makes an option's changes depend on the date
+    "recruits",  # brings in customers from outside
+    "inherited",  # passes unchanged from an option to the copies that a search makes of it
+    "day_only",  # a lesson passes it to the scenario of its day
+    "year_only",  # a lesson passes it to the scenario of its year
 ]
 
 
