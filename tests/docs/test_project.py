@@ -1,4 +1,4 @@
-"""Tests of the lock files, the Makefile, the installer and CONTRIBUTING.md."""
+"""Tests of the lock files, the Makefile, the installer and the pages for contributors."""
 
 from __future__ import annotations
 
@@ -82,9 +82,12 @@ def defined(text: str) -> set[str]:
 
 
 @pytest.mark.slow
-def test_names_in_contributing_exist() -> None:
+@pytest.mark.parametrize(
+    ("title", "at_least"), [("CONTRIBUTING.md", 40), ("RELEASING.md", 5), ("docs/design.md", 3)]
+)
+def test_names_in_pages_for_contributors_exist(title: str, at_least: int) -> None:
     """Check every file, function and make target, and report the new location of moved names."""
-    page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    page = (ROOT / title).read_text(encoding="utf-8")
     package = ROOT / "src/journeysim"
     sources = [*package.rglob("*.py"), *package.rglob("*.c")]
 
@@ -101,7 +104,7 @@ def test_names_in_contributing_exist() -> None:
             now = [str(other.relative_to(package)) for other in sources if name in read_names(other)]
             wrong.append(f"{path}::{name} is now in {now}")
     assert not wrong, "\n".join(wrong)
-    assert len(named) > 40
+    assert len(named) >= at_least
     makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
     for targets in re.findall(r"`make ([a-z -]+)`", page):
         assert all(re.search(rf"^{target}: ", makefile, re.MULTILINE) for target in targets.split()), targets
@@ -129,6 +132,20 @@ def test_ci_runs_only_make_targets(root: Path) -> None:
 
 def test_slow_tests_include_those_that_need_the_font_or_browser(root: Path) -> None:
     assert '-m "(slow or system) and not claims"' in make(root, "--dry-run", "test-slow").stdout
+
+
+@pytest.mark.parametrize(
+    ("target", "cores", "workers"), [("test", 4, 4), ("test", 64, 8), ("test-slow", 64, 2)]
+)
+def test_only_the_fast_tests_use_up_to_eight_cores(
+    root: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, target: str, cores: int, workers: int
+) -> None:
+    (tmp_path / "getconf").write_text(f"#!/bin/sh\necho {cores}\n", encoding="utf-8")
+    (tmp_path / "getconf").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    for name in ("WORKERS", "MAKEFLAGS"):  # set by the make that runs this test
+        monkeypatch.delenv(name, raising=False)
+    assert f"pytest -n {workers} " in make(root, "--dry-run", target).stdout
 
 
 def test_notebooks_extra_can_convert_tables_to_pandas() -> None:
