@@ -4,21 +4,18 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from journeysim.answer.metric_columns import choose_money_unit, format_money
 from journeysim.answer.wording.figures import format_signed
-from journeysim.calibration import ChangePoint, MapMerge
+from journeysim.calibration.texts.fit import describe_edit_conflicts, format_dated_change
 from journeysim.errors import format_command
 from journeysim.journey.checks.day_texts import format_date_range
-from journeysim.journey.schema.limitations import LIMITATION_TEXTS, Limitation
-from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
 from journeysim.language import (
     _,
     gettext_noop,
     join_names,
     join_sentences,
-    join_with_commas,
     lazy_format,
     translate_lazy,
     translate_plural,
@@ -33,6 +30,7 @@ from journeysim.review.overview import (
     format_headline,
 )
 from journeysim.review.realised_effects import ImplementedChange, RealisedEffect
+from journeysim.search.texts.branches import describe_limitations, describe_trust_levels
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 from journeysim.utils.units import format_duration
 
@@ -235,11 +233,6 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
         )
 
 
-def format_dated_change(change: ChangePoint) -> str:
-    """Return a message that says what changed at a bank branch, and on which date."""
-    return lazy_format("since {}, {}", format_date_range(change.since, change.since), change.text)
-
-
 def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
     more = len(texts) - _MAX_SECTION_LINES
     return texts if more <= 0 else [*texts[:_MAX_SECTION_LINES], _("and {n} more").format(n=more)]
@@ -258,27 +251,6 @@ def _list_review_items(month: BankMonth) -> Iterator[str]:
         if branch.merge is not None:
             issues += [(branch.name, text) for text in describe_edit_conflicts(branch.merge)]
     yield from (translate_lazy(lazy_format("{}: {}", name, text) if name else text) for name, text in issues)
-
-
-def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
-    """Yield warnings about values that the user edited by hand in a journey map.
-
-    The edits either conflict with the records or were overwritten. Edits are overwritten only in maps that an
-    earlier version wrote.
-    """
-    for path, typed, recorded in renewal.apart:
-        yield lazy_format("{}: you entered {}, but the records now show {}", path, typed, recorded)
-    for path in renewal.hurried:
-        yield lazy_format(
-            "{}: the map now has speeds_up, which shortens the service time that you entered; enter the time "
-            "that a service takes when the queue is short",
-            path,
-        )
-    if not renewal.is_known and renewal.renewed:
-        yield lazy_format(
-            "these values were overwritten, so please re-enter any manual edits: {}",
-            join_with_commas(renewal.renewed),
-        )
 
 
 def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
@@ -344,13 +316,6 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
 
-def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Iterator[str]:
-    """Yield a line for each real pattern that the simulation misses, naming the branches affected."""
-    for kind, text in LIMITATION_TEXTS.items():
-        if names := [name for name, kinds in limitations.items() if kind in kinds]:
-            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))
-
-
 def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """Yield a line for each data-cleaning rule that was applied, ordered by rows affected."""
     rows: dict[str, Counter[str]] = {}
@@ -364,14 +329,3 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
         )
         text = translate_plural("{rule} ({n} row; {where})", "{rule} ({n} rows; {where})", counts.total())
         yield text.format(rule=rule, n=f"{counts.total():,}", where=where)
-
-
-def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
-    """Yield lines that name the branches whose models are too unreliable for what-if analysis.
-
-    There is one line for each trust level other than ``what-ifs``.
-    """
-    for kind, text in TRUST_TEXTS.items():
-        names = [name for name, level in trust.items() if level == kind]
-        if names and kind != "what-ifs":
-            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))

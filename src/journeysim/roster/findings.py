@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
-from typing import Final, Literal
+from typing import TYPE_CHECKING, Final, Literal
 
 from journeysim.answer.decision.records import Count, EnteredMoney, Finding, Share
 from journeysim.journey.calendar.days import format_span
-from journeysim.roster.roster_problem import TODAY, RosterPlan, Staffing
+from journeysim.roster.shifts import TODAY
+
+if TYPE_CHECKING:
+    from journeysim.roster.roster_problem import RosterPlan, Staffing
 
 
 def find_roster_answer(staffing: Staffing) -> Iterator[Finding]:

@@ -42,6 +42,8 @@ from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
 from journeysim.roster.shifts import (
     SATURDAY,
+    SHIFTS_FOUND,
+    TODAY,
     PlannedShift,
     Roster,
     RosterDayKind,
@@ -50,6 +52,7 @@ from journeysim.roster.shifts import (
     is_late_shift,
     list_allowed_shifts,
 )
+from journeysim.roster.summary import format_staffing, list_shift_rows
 from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
 from journeysim.tables.cell_dates import Span
@@ -389,10 +392,6 @@ def _convert_to_shift(work: DailyWork) -> PlannedShift:
     return PlannedShift(work.group, start, end, *break_span)
 
 
-TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
-"""The names of the confirmation run's two options, in order. The run uses their translations."""
-
-
 @dataclass(frozen=True, repr=False)
 class Staffing(PlottedResult, HintsAtNames):
     """The cheapest staff schedule found, as returned by `staff`.
@@ -604,3 +603,12 @@ class Staffing(PlottedResult, HintsAtNames):
             **({"week": {"works": assignments, "lacks": shortfalls}} if assignments else {}),
             "set": to_former_data(self.patches, ".Change"),
         }
+
+    def _describe(self) -> str:
+        return format_staffing(self, None, self.run.scenario)
+
+    def _list_rows(self) -> Iterator[dict[str, Any]]:
+        return list_shift_rows(self)
+
+    def _get_run(self) -> Run:
+        return self.run

@@ -33,6 +33,7 @@ from journeysim.language import (
     without_labels,
 )
 from journeysim.roster.curves import (
+    DEFAULT_REPLICATIONS,
     StaffingCurves,
     correct_curves,
     count_by_slot,
@@ -42,8 +43,6 @@ from journeysim.roster.curves import (
 from journeysim.roster.map_file import clear_planned_days, merge_roster_leave
 from journeysim.roster.program import solve_cheapest_roster
 from journeysim.roster.roster_problem import (
-    SHIFTS_FOUND,
-    TODAY,
     Illness,
     RosterPlan,
     RosterProblem,
@@ -55,6 +54,8 @@ from journeysim.roster.roster_problem import (
     read_current_roster,
 )
 from journeysim.roster.shifts import (
+    SHIFTS_FOUND,
+    TODAY,
     Roster,
     RosterDayKind,
     ShiftRule,
@@ -76,8 +77,6 @@ from journeysim.scenario.scenario_loader import what_if
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.utils.units import FloatArray
 
-DEFAULT_REPLICATIONS = 10
-"""The default number of replications during the search."""
 DEFAULT_CONFIRMATION_RUNS = 30
 """The default number of independent replications for evaluating the proposed shifts."""
 _WEEKS_PER_RUN = 4

@@ -23,6 +23,7 @@ from journeysim.journey.checks.day_texts import format_weekdays_key
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import get_required_break_min
 from journeysim.journey.yaml.scalars import format_map_duration, parse_duration_option
+from journeysim.language import gettext_noop
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, to_ticks
 
@@ -36,6 +37,9 @@ _LATE_SHIFT_END_MIN, _CLOSING_WINDOW_MIN = 1050, 120
 """A shift counts as late if it ends after 17:30 and within the last 2 hours before closing."""
 _MAX_WORKING_DAYS = 6
 """The maximum number of working days per week under European law."""
+
+TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
+"""The names of the confirmation run's two options, in order. The run uses their translations."""
 
 
 @dataclass(frozen=True)

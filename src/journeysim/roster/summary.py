@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
-from datetime import timedelta
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 from journeysim.answer.decision.records import Terms
 from journeysim.answer.recommendation import for_a_year, list_map_warnings
@@ -16,10 +16,8 @@ from journeysim.errors import format_report_hint
 from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.journey.checks.queue_rules import list_queue_rules
-from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     _,
-    get_language,
     join_names,
     join_sentences,
     join_with_commas,
@@ -27,15 +25,16 @@ from journeysim.language import (
     translate_name,
 )
 from journeysim.language.illustration import mark_illustration
-from journeysim.roster import find_file_groups, suggest_headcounts
+from journeysim.roster.curves import DEFAULT_REPLICATIONS
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import write_shifts
-from journeysim.roster.roster_problem import Staffing
-from journeysim.roster.search import DEFAULT_REPLICATIONS
-from journeysim.roster.wall_page import write_weekly_roster
+from journeysim.roster.targets import find_file_groups, suggest_headcounts
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
-from journeysim.utils.units import format_duration
+from journeysim.utils.units import format_duration, format_time
+
+if TYPE_CHECKING:
+    from journeysim.roster.roster_problem import Staffing
 
 ROSTER_PAGE = "week.html"
 """The file name of the printable roster, which is saved in the run's folder when planning by date."""
@@ -219,16 +218,6 @@ def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
         yield lines if len(lines) > 1 else [_("{days}: no extra shifts").format(days=lines[0])]
 
 
-def write_planned_week(
-    staffing: Staffing, path: Path, previous: Journey | None, *, from_monday: bool
-) -> Path:
-    """Write the proposed roster of the first planned week, marking its changes from a ``previous`` map."""
-    first = staffing.kinds[0].dates[0]
-    first -= timedelta(days=first.weekday() if from_monday else 0)
-    notes = list_roster_warnings(staffing)
-    return write_weekly_roster(staffing.journey, first, path, get_language(), before=previous, notes=notes)
-
-
 def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
     """Write proposed staff shifts into a journey map file and return a message naming the file."""
     if staffing.keeps_today:
@@ -243,3 +232,20 @@ def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
         )
     )
     return message.format(path=path)
+
+
+def list_shift_rows(result: Staffing) -> Iterator[dict[str, Any]]:
+    """Return a row for each proposed shift."""
+    return (
+        {
+            "on": on,
+            "staff_group": shift.group,
+            "people": people,
+            "start": format_time(shift.start),
+            "end": format_time(shift.end),
+            "break": shift.written(people, on).get("between"),
+            "names": [name for (day, name), own in result.plan.works.items() if (day, own) == (on, shift)],
+        }
+        for on, roster in result.rosters.items()
+        for shift, people in sorted(roster.items())
+    )

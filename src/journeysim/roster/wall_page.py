@@ -24,6 +24,8 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.pages.templates import load_template
+from journeysim.roster.roster_problem import Staffing
+from journeysim.roster.summary import list_roster_warnings
 from journeysim.roster.week import RosteredPerson, RosterWeek, build_roster_week, format_roster_day
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.files import write_atomically
@@ -330,3 +332,13 @@ def _make_sheet_names(week: RosterWeek) -> Iterator[tuple[str, str]]:
             name = f"{name[: _MAX_SHEET_NAME_LENGTH - 2]} {len(taken)}"
         taken.add(name.lower())
         yield group, name
+
+
+def write_planned_week(
+    staffing: Staffing, path: Path, previous: Journey | None, *, from_monday: bool
+) -> Path:
+    """Write the proposed roster of the first planned week, marking its changes from a ``previous`` map."""
+    first = staffing.kinds[0].dates[0]
+    first -= timedelta(days=first.weekday() if from_monday else 0)
+    notes = list_roster_warnings(staffing)
+    return write_weekly_roster(staffing.journey, first, path, get_language(), before=previous, notes=notes)

@@ -11,23 +11,54 @@ from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.language import Language, _, use_language
 from journeysim.roster.map_file import write_shifts as write_into_map
 from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.search.budget import Spending
+from journeysim.search.golden_point import Golden, serialise_golden
+from journeysim.search.sensitivity_analysis import Sensitivity, serialise_sensitivity
+from journeysim.search.texts.budget import format_budget_answer
+from journeysim.search.texts.golden import format_golden_answer
+from journeysim.search.texts.sensitivity import format_sensitivity_answer
 
 _Answer = TypeVar("_Answer")
 
 
 def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
-    """Wrap a function so that it still accepts the former keyword argument ``found``.
-
-    ``function`` formats the result of a search, and is called in the result's language.
-    """
+    """Wrap a function so that it still accepts the former keyword argument ``found``."""
 
     @wraps(function)
     def wrapper(*args: Any, **kwargs: Any) -> _Answer:
         (result,) = (*args, *kwargs.values())
-        with use_language(result.language):
-            return function(result)
+        return function(result)
 
     return wrapper
+
+
+@accept_found_keyword
+def golden_answer(result: Golden) -> str:
+    """Return a text that recommends the best small improvement and states how certain the advice is."""
+    return format_golden_answer(result)
+
+
+@accept_found_keyword
+def golden_document(result: Golden) -> dict[str, Any]:
+    """Return the result of a search for the best small improvement as JSON-compatible data."""
+    return serialise_golden(result)
+
+
+@accept_found_keyword
+def sensitivity_answer(result: Sensitivity) -> str:
+    """Return the conclusion of a sensitivity analysis as text, naming the parameters that matter most."""
+    return format_sensitivity_answer(result)
+
+
+@accept_found_keyword
+def sensitivity_document(result: Sensitivity) -> dict[str, Any]:
+    """Return the result of a sensitivity analysis as JSON-compatible data."""
+    return serialise_sensitivity(result)
+
+
+def budget_answer(result: Spending) -> str:
+    """Return the recommendation of a budget search as text, including its uncertainty."""
+    return format_budget_answer(result)
 
 
 def kind_text(name: str, language: Language) -> str:

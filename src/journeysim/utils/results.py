@@ -1,14 +1,13 @@
-"""The methods that the results of fits and searches share with a run.
-
-They import a higher layer when they are called, and ``pyproject.toml`` lists them as exceptions.
-"""
+"""The methods that the results of fits and searches share with a run."""
 
 from __future__ import annotations
 
 import importlib
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from journeysim.language import Language, _
+from journeysim.language import Language, _, get_language, use_language
+from journeysim.language.python_terms import name_arguments
 from journeysim.utils.guesses import HintsAtAttributes, hint_at_arguments
 
 if TYPE_CHECKING:
@@ -31,15 +30,28 @@ class Result(HintsAtAttributes):
     """A result that prints the text of its command, also in a notebook, and converts to a table."""
 
     def __repr__(self) -> str:
-        from journeysim.presentation.results import describe_result
-
-        return describe_result(self)
+        with use_language(self._choose_language(None)):
+            return name_arguments(self._describe())
 
     def to_pandas(self) -> Any:
         """Return a pandas DataFrame with a row for each estimate, candidate, purchase or shift."""
-        from journeysim.presentation.results import list_rows
+        return import_pandas().DataFrame([*self._list_rows()])
 
-        return import_pandas().DataFrame(list_rows(self))
+    def _describe(self) -> str:
+        """Return the text that the result's command prints."""
+        raise NotImplementedError
+
+    def _list_rows(self) -> Iterator[dict[str, Any]]:
+        """Return the rows of the result's table."""
+        raise NotImplementedError
+
+    def _get_run(self) -> Any:
+        """Return the run that supplies the labels and the usual picture, or None."""
+        return None
+
+    def _choose_language(self, language: Language | None) -> str | None:
+        run, language = self._get_run(), language or getattr(self, "language", None)
+        return language if run is None else run.scenario.spoken(language)
 
 
 class PlottedResult(Result):
@@ -51,6 +63,12 @@ class PlottedResult(Result):
 
         A map that could not be backtested is drawn instead. The arguments are as for `Run.plot`.
         """
-        from journeysim.presentation.results import plot_result
+        with use_language(self._choose_language(language)):
+            return self._plot(ax)
 
-        return plot_result(self, ax, language)
+    def _plot(self, ax: Any) -> Figure:
+        """Draw the picture in the current language. By default, it is the overview of the result's run."""
+        if (run := self._get_run()) is None:
+            raise ValueError("plot: the search found no change to plot; print the result to see why")
+        figure: Figure = run.plot(ax=ax, language=get_language())
+        return figure

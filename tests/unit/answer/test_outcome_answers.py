@@ -13,13 +13,21 @@ from journeysim.answer import build_headline_table, decide
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.cli.texts.answer import format_answer
 from journeysim.errors import InputError
-from journeysim.presentation.searches import format_selection
 from journeysim.report.html.first_page import build_first_page
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.search import SelectionRule, golden, select, sensitivity, usual_lead, usual_metric
-from journeysim.search.golden_point import golden_answer, rank_gains
-from journeysim.search.sensitivity_analysis import sensitivity_answer
+from journeysim.search import (
+    SelectionRule,
+    golden,
+    golden_answer,
+    select,
+    sensitivity,
+    sensitivity_answer,
+    usual_lead,
+    usual_metric,
+)
+from journeysim.search.golden_point import rank_gains
+from journeysim.search.texts.selection import format_selection
 
 MORTGAGE = """\
 scenario: Applicants

@@ -14,10 +14,10 @@ from tests.support.records.random_logs import generate_log
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.calibration.estimation.arrival_rates import fit_arrivals
 from journeysim.calibration.maps.usual_rosters import infer_shifts
+from journeysim.calibration.texts.fit import format_fit
 from journeysim.errors import InputError
 from journeysim.journey import format_span, load_journey
 from journeysim.journey.calendar.days import parse_spans
-from journeysim.presentation.records import format_fit
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 

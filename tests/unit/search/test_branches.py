@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from journeysim.presentation.ranking import format_allocation
 from journeysim.search import BranchRanking, best_for
 from journeysim.search.branches import BranchGains
+from journeysim.search.texts.branches import format_allocation
 from journeysim.statistics import Estimate
 
 

@@ -7,7 +7,8 @@ from tests.support.market.small_town import BRANCH
 
 import journeysim
 from journeysim.running import Execution
-from journeysim.search.budget import budget_answer, budget_document, spend
+from journeysim.search import budget_answer
+from journeysim.search.budget import budget_document, spend
 
 PROGRAMMES = {
     "Save call": {"market.programmes": {"Call": {"win_back": 0.5, "cost_each": 12}}},

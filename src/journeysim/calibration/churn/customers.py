@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import date
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import polars as pl
 
@@ -43,6 +43,7 @@ from journeysim.calibration.churn.wait_ratio import WaitRatio
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.errors import InputError
 from journeysim.hints import HintsAtNames
+from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.journey.yaml.spelling import accept_either_name
 from journeysim.language import gettext_noop, join_with_commas, lazy_format, translate_lazy
 from journeysim.market.parameters.presets import DEFAULT_PRESET, is_file_name, load_behaviour
@@ -51,6 +52,9 @@ from journeysim.tables.labels import describe_spellings
 from journeysim.tables.timestamps import parse_date_order
 from journeysim.utils.guesses import hint_at_arguments
 from journeysim.utils.results import PlottedResult
+
+if TYPE_CHECKING:
+    from matplotlib.figure import Figure
 
 _FLATTENED = gettext_noop(
     "Churn peaks when contracts end, which the model cannot represent, so it was spread evenly over "
@@ -179,6 +183,16 @@ class CustomerFit(PlottedResult, HintsAtNames, Mapping[str, Any]):
             first, *others = self.tickets.describe()
             lines += ["", first, *(lazy_format("  {}", line) for line in others)]
         return "\n".join(map(translate_lazy, lines))
+
+    def _list_rows(self) -> Iterator[dict[str, Any]]:
+        for each in self.found:
+            path = to_current_path(f"behaviour.{each.path}")
+            yield {"path": path, "value": each.value, "source": each.source}
+
+    def _plot(self, ax: Any) -> Figure:
+        from journeysim.report.figures.waits import churn_and_satisfaction_by_wait
+
+        return churn_and_satisfaction_by_wait(self, ax=ax)
 
 
 @hint_at_arguments

@@ -156,8 +156,8 @@ def fit(
         review(logs[0], column, zone, date_order, lang=lang)
         return
     from journeysim.calibration import maps_from_log, parse_date_argument
+    from journeysim.calibration.texts.fit import format_fit
     from journeysim.cli.terminal import print_notes, show_stages
-    from journeysim.presentation.records import format_fit
     from journeysim.utils.files import check_writable_file
 
     if not logs and not customers:
@@ -308,9 +308,9 @@ def backtest(
         parse_date_argument,
         predict_days,
     )
+    from journeysim.calibration.texts.validation import format_case_validation, format_validation
     from journeysim.cli.terminal import progress_bar
     from journeysim.journey.load import load_journey
-    from journeysim.presentation.records import format_case_validation, format_validation
     from journeysim.report import plot_backtest, plot_case_backtest, save_figure
     from journeysim.utils.files import check_writable_folder, make_folder
 

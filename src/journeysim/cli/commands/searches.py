@@ -105,9 +105,11 @@ def optimise(
     """Find the service improvement that returns the most 3-year NPV for its cost."""
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.cli.texts.tables import TableRequest
-    from journeysim.presentation.searches import format_budget, format_golden, format_golden_tables
     from journeysim.scenario.scenario_loader import is_for_all_branches
-    from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search, golden_document
+    from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search
+    from journeysim.search.golden_point import serialise_golden
+    from journeysim.search.texts.budget import format_budget
+    from journeysim.search.texts.golden import format_golden, format_golden_tables
 
     destination = Destination.parse(output, runs_dir)
     request = TableRequest.parse(details, table, as_json=json_)
@@ -163,13 +165,13 @@ def optimise(
         mark_as_latest(confirming := result.fresh or result.screening)
         print_result(
             result,
-            golden_document,
+            serialise_golden,
             lambda each: request.format(
                 confirming, format_golden(each, has_details=request.has_details), format_golden_tables(each)
             ),
             as_json=json_,
         )
-        destination.save(partial(golden_document, result), confirming, as_json=json_)
+        destination.save(partial(serialise_golden, result), confirming, as_json=json_)
 
 
 def best(
@@ -219,8 +221,8 @@ def best(
 ) -> None:
     """Select the best option of a scenario by one metric, with a guaranteed probability of being right."""
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
-    from journeysim.presentation.searches import format_selection
     from journeysim.search import SelectionRule, select as search, usual_lead, usual_metric
+    from journeysim.search.texts.selection import format_selection
 
     destination = Destination.parse(output, runs_dir)
     execution = make_execution(destination.runs_dir, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
@@ -311,10 +313,11 @@ def sensitivity(
         show_search_progress,
     )
     from journeysim.cli.texts.tables import TableRequest
-    from journeysim.presentation.searches import format_sensitivity, format_sensitivity_tables
     from journeysim.running.store import RunFolder
     from journeysim.scenario.custom_code import refuse_processes
-    from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
+    from journeysim.search import sensitivity as search, usual_metric
+    from journeysim.search.sensitivity_analysis import serialise_sensitivity
+    from journeysim.search.texts.sensitivity import format_sensitivity, format_sensitivity_tables
 
     destination = Destination.parse(output, runs_dir, PICTURE_SUFFIXES)
     request = TableRequest.parse(details, table, as_json=json_)
@@ -351,7 +354,7 @@ def sensitivity(
             )
         print_result(
             result,
-            sensitivity_document,
+            serialise_sensitivity,
             lambda each: request.format(
                 each.run,
                 format_sensitivity(each, pictures, has_details=request.has_details),
@@ -360,7 +363,7 @@ def sensitivity(
             as_json=json_,
         )
         if picture is None:
-            destination.save(partial(sensitivity_document, result), None, as_json=json_)
+            destination.save(partial(serialise_sensitivity, result), None, as_json=json_)
 
 
 def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
@@ -372,10 +375,9 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     files += [] if path is None else [path]
     if not files or not any(swing.most > 0 for swing in result.swings):
         return []
-    from journeysim.presentation.tornado import plot_sensitivity
     from journeysim.report import save_figure
 
-    figure = plot_sensitivity(result)
+    figure = result._plot(None)  # in the command's language, which `plot` would choose again
     for file in files:
         save_figure(figure, file)
     return files
@@ -486,9 +488,9 @@ def roster(
         ROSTER_PAGE,
         format_staffing,
         format_staffing_answer,
-        write_planned_week,
         write_shifts_to_map,
     )
+    from journeysim.roster.wall_page import write_planned_week
     from journeysim.scenario.scenario_loader import load_scenario
     from journeysim.search import parse_target, staff as search
 

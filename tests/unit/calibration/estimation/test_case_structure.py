@@ -16,8 +16,8 @@ from journeysim.calibration import fit_branch, maps_from_log, read_step_log
 from journeysim.calibration.estimation.fit import impute_segments, to_steps
 from journeysim.calibration.estimation.limitations import find_limitations
 from journeysim.calibration.logs.step_logs import case_steps_to_tickets
+from journeysim.calibration.texts.fit import format_fit
 from journeysim.errors import InputError
-from journeysim.presentation.records import format_fit
 from journeysim.scenario import load_scenario
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")

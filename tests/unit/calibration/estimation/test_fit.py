@@ -11,10 +11,10 @@ from journeysim.answer import run
 from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, maps_from_log, predict_days, read_log, write_map
 from journeysim.calibration.estimation.arrival_rates import fit_arrivals
+from journeysim.calibration.texts.fit import format_fit
 from journeysim.calibration.validation.judgement import classify_trust
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.journey import TRUST_TEXTS, build_journey, load_journey, read_document, use_recorded_days
-from journeysim.presentation.records import format_fit
 from journeysim.scenario import scenario_from_journey
 
 ROSTER = ((9, 2), (12, 4), (14, 3))

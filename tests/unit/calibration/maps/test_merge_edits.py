@@ -9,9 +9,9 @@ from tests.support.records.known_branch import tickets
 from journeysim.calibration import branch_from_log, maps_from_log
 from journeysim.calibration.maps.map_names import apply_map_names
 from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_map
+from journeysim.calibration.texts.fit import format_fit
 from journeysim.errors import InputError
 from journeysim.journey import parse_document, read_document
-from journeysim.presentation.records import format_fit
 
 WRITTEN = """\
 # Fitted from November.

@@ -12,9 +12,8 @@ from tests.support.records.ruled_branch import RuledBranch, write_log
 import journeysim as js
 from journeysim.calibration import build_verdict, maps_from_log, predict_days
 from journeysim.calibration.maps.merge_edits import merge_map
+from journeysim.calibration.texts.fit import describe_edit_conflicts, format_fit
 from journeysim.language import use_language
-from journeysim.presentation.records import format_fit
-from journeysim.review.summary import describe_edit_conflicts
 
 PLAIN = """\
 segments:

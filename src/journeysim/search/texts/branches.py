@@ -2,13 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
+from journeysim.answer.estimates.results import serialise_estimate
 from journeysim.answer.metric_columns import amount, format_currency
 from journeysim.answer.wording.figures import format_signed
-from journeysim.language import _, gettext_noop, join_messages, join_names, lazy_format, translate_lazy
-from journeysim.review.summary import describe_limitations, describe_trust_levels
-from journeysim.search import BranchRanking, Offer, Spread
+from journeysim.journey.schema.limitations import LIMITATION_TEXTS, Limitation
+from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
+from journeysim.language import (
+    _,
+    gettext_noop,
+    join_messages,
+    join_names,
+    lazy_format,
+    translate_lazy,
+)
 from journeysim.statistics import Estimate
 from journeysim.utils.text_tables import (
     COLUMN_GAP,
@@ -18,6 +27,9 @@ from journeysim.utils.text_tables import (
     wrap_text,
 )
 from journeysim.utils.units import format_duration
+
+if TYPE_CHECKING:
+    from journeysim.search.branches import BranchRanking, Offer, Spread
 
 
 def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
@@ -163,3 +175,30 @@ def _format_gain(gain: Estimate) -> str:
         return "\N{EN DASH}"
     low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))
     return _("{middle} ({low} to {high})").format(middle=format_signed(gain.mean), low=low, high=high)
+
+
+def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
+    """Yield lines that name the branches whose models are too unreliable for what-if analysis.
+
+    There is one line for each trust level other than ``what-ifs``.
+    """
+    for kind, text in TRUST_TEXTS.items():
+        names = [name for name, level in trust.items() if level == kind]
+        if names and kind != "what-ifs":
+            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))
+
+
+def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Iterator[str]:
+    """Yield a line for each real pattern that the simulation misses, naming the branches affected."""
+    for kind, text in LIMITATION_TEXTS.items():
+        if names := [name for name, kinds in limitations.items() if kind in kinds]:
+            yield translate_lazy(lazy_format("{}: {}", join_names(names), lazy_format(text)))
+
+
+def list_ranking_rows(ranking: BranchRanking) -> Iterator[dict[str, Any]]:
+    """Return a row for each option in each branch."""
+    return (
+        {"branch": each.branch, "option": option, **serialise_estimate(gain)}
+        for each in ranking.branches
+        for option, gain in each.gains.items()
+    )

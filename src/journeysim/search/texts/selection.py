@@ -1,0 +1,130 @@
+"""The output of ``journeysim best``: the chosen option, a table of all options and the guarantee."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from journeysim.answer.decision.assessment import find_payoff
+from journeysim.answer.decision.records import Terms
+from journeysim.answer.estimates.comparison import NPV
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.metric_columns import (
+    MetricColumn,
+    format_number,
+)
+from journeysim.answer.recommendation import describe_simulated_days, list_map_warnings
+from journeysim.answer.tables.bases import explain_bases
+from journeysim.answer.wording.figures import format_exclusion, format_signed
+from journeysim.answer.wording.sentences import phrase_findings
+from journeysim.language import (
+    _,
+    get_language,
+    join_sentences,
+)
+from journeysim.metric_table import METRICS, to_current_metric
+from journeysim.search.findings import find_other_candidates
+from journeysim.search.texts.page import (
+    build_metric_column,
+    describe_saved_folders,
+    format_page,
+)
+from journeysim.statistics import to_interval_tuple
+from journeysim.utils.text_tables import DataTable
+
+if TYPE_CHECKING:
+    from journeysim.search.selection import Selected
+
+
+def format_selection(result: Selected) -> str:
+    """Format the output of the ``best`` command, which picks the best what-if option.
+
+    The output has the chosen option, a table of all options and the guarantee.
+    """
+    means = [candidate.mean for candidate in result.candidates]
+    # A precision of 10% of the indifference zone is enough.
+    column = build_metric_column(result.metric, result.scenario, means, [result.rule.lead / 10])
+    rows = [
+        [
+            _("{option} (chosen)").format(option=candidate.name)
+            if candidate.name == result.best
+            else candidate.name,
+            format_number(candidate.mean * column.factor, column.decimals),
+            format_exclusion(candidate.excluded)
+            if candidate.excluded is not None
+            else _("not eliminated")
+            if candidate.eliminated_at is None
+            else _("eliminated after {n}").format(n=candidate.eliminated_at),
+        ]
+        for candidate in result.candidates
+    ]
+    table = DataTable("", ("", "\n".join(filter(None, (_("mean"), column.heading))), _("simulations")), rows)
+    confirmation = (
+        _(
+            "the figures in the answer come from {n} new simulations with resampled assumptions, because "
+            "the best of many estimates tends to look better than it is"
+        )
+        if result.scenario.draws_worlds
+        else _(
+            "the figures in the answer come from {n} new simulations, because the best of many estimates "
+            "tends to look better than it is"
+        )
+    )
+    notes = {
+        _("Based on"): [
+            result.guarantee,
+            confirmation.format(n=result.fresh.scenario.replications),
+            *list_map_warnings(result.scenario),
+            *(note.removesuffix(_(".")) for note in explain_bases(result.scenario, [result.metric])),
+            *filter(None, [describe_simulated_days(result.fresh)]),
+        ],
+        _("Next steps"): describe_saved_folders([result.folder, result.fresh.folder]),
+    }
+    question = (
+        _("Which of {n} options has the smallest {what}?")
+        if result.rule.smallest
+        else _("Which of {n} options has the largest {what}?")
+    )
+    what = METRICS[result.metric].phrases[get_language()].removeprefix("the ")
+    question = question.format(n=len(rows), what=what)
+    return format_page(result.scenario.name, question, _describe_choice(result, column), table, 0, notes)
+
+
+def _describe_estimate(result: Selected, column: MetricColumn) -> str:
+    """Describe the chosen option's result in the new simulations. An NPV is worded as `run` words it."""
+    card = Scorecard(result.fresh)
+    if result.metric == NPV and card.uses_npv and card.others:
+        return "".join(phrase_findings([find_payoff(card, card.others[0])], Terms.of(result.fresh.scenario)))
+    if result.metric == NPV and not card.others:
+        return _("Keep {baseline}").format(baseline=result.best) + _(".")
+    value, gap = result.estimate, result.versus_baseline
+    ends = [f"{end * column.factor:,.{column.decimals}f}" for end in (value.mean, value.low, value.high)]
+    unit = f" {column.heading}".replace(" %", "%").rstrip()
+    text = _("{option}, with {value} ({low} to {high})").format(
+        option=result.best, value=f"{ends[0]}{unit}", low=ends[1], high=ends[2]
+    )
+    if gap is not None:
+        change, *ends = (
+            format_signed(end * column.factor, column.decimals) for end in to_interval_tuple(gap.difference)
+        )
+        against = (
+            _("{choice}: {change} percentage points ({low} to {high}) compared with {baseline}")
+            if column.heading == "%"
+            else _("{choice}: {change} ({low} to {high}) compared with {baseline}")
+        )
+        baseline = result.scenario.baseline
+        text = against.format(choice=text, change=change, low=ends[0], high=ends[1], baseline=baseline)
+    return text + _(".")
+
+
+def _describe_choice(result: Selected, column: MetricColumn) -> str:
+    others = phrase_findings(find_other_candidates(result), Terms.of(result.scenario))
+    return join_sentences([_describe_estimate(result, column), *others])
+
+
+def list_selection_rows(result: Selected) -> Iterator[dict[str, Any]]:
+    """Yield a row for each option."""
+    for row in map(asdict, result.candidates):
+        name, metric = row.pop("name"), to_current_metric(result.metric)
+        yield {"option": name, "metric_name": metric, **row, "recommended": name == result.best}
