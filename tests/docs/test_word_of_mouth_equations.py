@@ -17,7 +17,6 @@ from journeysim.branch import RandomStreams
 from journeysim.market.customers.satisfaction import require_bad_moment
 from journeysim.market.customers.shock import fading_shock, shock_customers
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm
-from journeysim.market.projection.metrics import reproduction
 from journeysim.market.retention.churn import ALL_REASONS, compute_contagion
 from journeysim.market.word_of_mouth import (
     CombinedExposures,
@@ -26,6 +25,7 @@ from journeysim.market.word_of_mouth import (
     sample_stories,
     update_reputation,
 )
+from journeysim.market.word_of_mouth.reproduction import reproduction
 
 PAGE = Page("word-of-mouth.md")
 BEHAVIOUR, STREAMS = behaviour_with(), RandomStreams(1, 0)

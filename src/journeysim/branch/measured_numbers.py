@@ -16,7 +16,6 @@ from functools import cache
 import numpy as np
 
 from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals, list_open_days
-from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
@@ -172,6 +171,9 @@ def _simulate_months(
     journey: Journey, measurement: TouchpointMeasurement, days: Sequence[OpenDay], months: int
 ) -> list[dict[str, float]]:
     """Simulate a month several times and return one touchpoint's metrics for each run."""
+    # Imported here because checking a map without measurements does not need the simulator.
+    from journeysim.branch.simulate import simulate_replication
+
     by_month = []
     for month in range(months):
         simulated = simulate_replication(

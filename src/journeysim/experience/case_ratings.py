@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch.batches import SimulatedDays
 from journeysim.branch.metrics import Metric
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.sampling.streams import hash_name
@@ -20,6 +20,9 @@ from journeysim.experience.perception import ExperiencePlan
 from journeysim.experience.visits import PROMOTER_THRESHOLD, VisitScores
 from journeysim.statistics import divide_or_nan
 from journeysim.utils.units import BoolArray
+
+if TYPE_CHECKING:
+    from journeysim.branch.batches import SimulatedDays
 
 CaseRatings = Counter[tuple[str, int, str]]
 """Numbers of cases by scope, by the segment's index or a name's `hash_name`, and by class of rating."""

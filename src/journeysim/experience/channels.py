@@ -8,15 +8,18 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch.batches import SimulatedDays
 from journeysim.branch.metrics import BranchTotals, Metric, iter_pooled_queue_metrics
 from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop
 from journeysim.statistics import divide_or_nan
 from journeysim.utils.units import BoolArray
+
+if TYPE_CHECKING:
+    from journeysim.branch.batches import SimulatedDays
 
 NO_CHANNEL = gettext_noop("(no channel)")
 ChannelVisits = Counter[tuple[str, str]]

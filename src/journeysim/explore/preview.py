@@ -10,9 +10,9 @@ import numpy as np
 import polars as pl
 
 from journeysim.branch.cases.warm_up import list_warm_up_days
-from journeysim.branch.engines.steps import IS_VISIT_STEP
 from journeysim.branch.metrics import Metric
 from journeysim.branch.model.day_plan import plan_day
+from journeysim.branch.visits_table import IS_VISIT_STEP
 from journeysim.explore.steps import measure_steps
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_first_weeks_task

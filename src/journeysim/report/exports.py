@@ -28,7 +28,7 @@ from journeysim.answer.tables.by_name import (
     refuse_table,
 )
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.branch.engines.steps import visits_from_steps
+from journeysim.branch.visits_table import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format

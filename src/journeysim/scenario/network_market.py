@@ -18,8 +18,7 @@ from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list
 from journeysim.market.network.graph import Network
 from journeysim.market.network.schema import NetworkForm
-from journeysim.market.projection.records import OUR_BANK_NAME
-from journeysim.market.settings import MarketFile, RivalFile
+from journeysim.market.settings import OUR_BANK_NAME, MarketFile, RivalFile
 from journeysim.utils.units import IntArray
 
 _NETWORK_LOC: Loc = ("market", "network")

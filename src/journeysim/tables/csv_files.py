@@ -9,8 +9,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-import polars as pl
-
+from journeysim.utils.deferred import pl
 from journeysim.utils.files import replace_atomically
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"

@@ -9,12 +9,12 @@ from itertools import pairwise
 from pathlib import Path
 
 import numpy as np
-import polars as pl
 
 from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import MONTHS_PER_YEAR, DateOrder, infer_date_order, parse_title_dates
 from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
 from journeysim.tables.spreadsheets import SheetTitle
+from journeysim.utils.deferred import pl
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 DATETIME_COLUMN = "date and time"

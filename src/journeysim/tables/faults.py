@@ -6,9 +6,8 @@ import errno
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
-import polars as pl
-
 from journeysim.language import describe_os_error, gettext_noop
+from journeysim.utils.deferred import pl
 
 
 class DataFileError(Exception):

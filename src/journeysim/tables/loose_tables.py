@@ -9,8 +9,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import islice, zip_longest
 
-import polars as pl
-
 from journeysim.language import lazy_format
 from journeysim.tables.faults import DamagedFileError, RaggedRowError, convert_read_errors
 from journeysim.tables.limits import (
@@ -35,6 +33,7 @@ from journeysim.tables.spreadsheets import (
     read_table,
     require_encoding,
 )
+from journeysim.utils.deferred import pl
 
 NUMBERED_COLUMN = "column {}"
 """The name of a column without a heading, by its position from 1."""

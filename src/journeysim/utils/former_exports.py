@@ -64,9 +64,9 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "branch.batches": "SimulatedDays merge_days",
         "branch.cases.day_report": "ClosedCase",
         "branch.cases.delays": "DELAY_RATIO_SCALE draw_acceptable_days",
-        "branch.cases.endings": "CaseEndings WITHDRAWN",
+        "branch.cases.endings": "CaseEndings",
         "branch.cases.follow_ups": "PendingContacts",
-        "branch.cases.legs": "CONTACT DELAY LEG_KINDS Leg UNFINISHED Wait",
+        "branch.cases.legs": "CONTACT DELAY LEG_KINDS Leg UNFINISHED WITHDRAWN Wait",
         "branch.cases.totals": "CaseTotals MICRO",
         "branch.cases.warm_up": (
             "ShortLog add_run_out_days count_warm_up_days detect_short_log list_warm_up_days"
@@ -85,8 +85,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "branch.engines.custom_rules": "CompletedStep OwnRules VisitSoFar check_custom_rules",
         "branch.engines.simpy_engine.user_processes": "BranchHandle Record",
         "branch.engines.steps": (
-            "IS_STAFFED IS_VISIT_STEP NONE OUTCOMES STEPS_COLUMNS StepArrays cast_names_to_text "
-            "find_deciding_steps visits_from_steps"
+            "NONE OUTCOMES STEPS_COLUMNS StepArrays cast_names_to_text find_deciding_steps"
         ),
         "branch.measured_numbers": (
             "GapExplanation MeasuredQuantity MeasurementComparison TouchpointMeasurement "
@@ -117,6 +116,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         ),
         "branch.theory.formulas": "erlang_a",
         "branch.visit_sampler": "BranchInMarket",
+        "branch.visits_table": "IS_STAFFED IS_VISIT_STEP visits_from_steps",
     },
     "experience": {
         "experience.blame": "find_decisive_parts",
@@ -257,15 +257,17 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
             "update_preset_values"
         ),
         "market.parameters.uncertainty": "HYPERCUBE_SIZE SamplingMethod apply_parameter_sample",
-        "market.projection.metrics": "compute_projection_metrics reproduction",
-        "market.projection.records": "FLOW_ARROW OUR_BANK_NAME format_flow_name",
+        "market.projection.metrics": "compute_projection_metrics",
+        "market.projection.records": "format_flow_name",
         "market.projection.replication": "Projection build_network project_options",
         "market.retention.churn": "REPORTED_REASONS compute_annual_hazard",
         "market.retention.tenure": "LIFETIME_MONTHS TenureCurve",
         "market.settings": (
-            "Bank DateRange MONTHS_PER_YEAR Market MarketBranch MarketFile MarketOption PeriodFile "
-            "RivalFile ScoreDistribution Timeline TrainingDecay add_months expand_branch_names"
+            "Bank DateRange FLOW_ARROW MONTHS_PER_YEAR Market MarketBranch MarketFile MarketOption "
+            "OUR_BANK_NAME PeriodFile RivalFile ScoreDistribution Timeline TrainingDecay add_months "
+            "expand_branch_names"
         ),
+        "market.word_of_mouth.reproduction": "reproduction",
     },
     "running": {
         "running.changed_days": "find_changed_days",

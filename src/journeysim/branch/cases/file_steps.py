@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
-import polars as pl
+from journeysim.utils.deferred import pl
 
 
 class FileStep(NamedTuple):

@@ -13,10 +13,9 @@ from dataclasses import replace
 from datetime import date, timedelta
 from itertools import pairwise
 
-import polars as pl
-
 from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
 from journeysim.tables.grids.count_tables import CountGrid
+from journeysim.utils.deferred import pl
 from journeysim.utils.units import MINUTES_PER_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]

@@ -11,13 +11,12 @@ import io
 from collections.abc import Mapping
 from typing import Any
 
-import polars as pl
-
 from journeysim.errors import InputError
 from journeysim.market.network.columns import find_node_columns, find_tie_columns, read_ids, unfold_ties
 from journeysim.market.network.graph_files import split_graph
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.rows import to_polars
+from journeysim.utils.deferred import pl
 
 _KEY = "market.network"
 

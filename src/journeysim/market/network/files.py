@@ -9,8 +9,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-import polars as pl
-
 from journeysim.errors import InputError, Problem
 from journeysim.journey.data_files import data_fault_to_problem, find_data_file
 from journeysim.journey.yaml.reader import Document, Loc
@@ -31,6 +29,7 @@ from journeysim.tables.faults import DataFileError
 from journeysim.tables.loose_tables import read_loose_table, read_text
 from journeysim.tables.rows import DataFile, is_table_name
 from journeysim.tables.spreadsheets import RawTable
+from journeysim.utils.deferred import pl
 
 MAX_NETWORK_ROWS = 20_000_000
 _NETWORK_FILE = re.compile(

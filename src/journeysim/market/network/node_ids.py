@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 import numpy as np
-import polars as pl
 from numpy.typing import NDArray
 
 from journeysim.errors import RuleError
@@ -13,6 +12,7 @@ from journeysim.language import lazy_format
 from journeysim.market.network.columns import read_ids
 from journeysim.market.network.graph import Network
 from journeysim.tables.rows import to_polars
+from journeysim.utils.deferred import pl
 
 
 def list_person_ids(network: Network) -> pl.Series:

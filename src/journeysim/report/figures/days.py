@@ -13,7 +13,7 @@ from matplotlib.patches import Patch
 from matplotlib.ticker import FuncFormatter, MultipleLocator
 
 from journeysim.answer.run_result import Run
-from journeysim.branch.engines.steps import IS_VISIT_STEP
+from journeysim.branch.visits_table import IS_VISIT_STEP
 from journeysim.language import Language, _, translate_lazy, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import admit_guesses, choose_language

@@ -21,8 +21,7 @@ from journeysim.language import Language, _, use_language
 from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids
 from journeysim.market.network.schema import NetworkForm
-from journeysim.market.projection.records import OUR_BANK_NAME
-from journeysim.market.settings import Market, add_months
+from journeysim.market.settings import OUR_BANK_NAME, Market, add_months
 from journeysim.report.caller_axes import AxesLike, get_target_axes
 from journeysim.report.figures.curves import draw_curves, format_percent, select_curves
 from journeysim.report.figures.town_layout import order_by_ties, place_on_disc

@@ -11,7 +11,7 @@ from tests.support.market.networks import random_ties, star
 
 from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import Network, scale_free, small_world
-from journeysim.market.projection.metrics import ReproductionNumbers, reproduction
+from journeysim.market.word_of_mouth.reproduction import ReproductionNumbers, reproduction
 
 
 def contagion_number(network: Network, share: float, hazard: float, contagion: float, months: float) -> float:
