@@ -49,7 +49,7 @@ def is_wrapper(path: str) -> bool:
 
 def iter_imports(tree: ast.AST) -> Iterator[tuple[int, str]]:
     """Yield the line and the dotted path of each name that is imported, or read from an imported module."""
-    imported = {}
+    imported: dict[str, str] = {}
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             imported |= {

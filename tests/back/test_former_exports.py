@@ -41,10 +41,14 @@ def test_every_name_is_served_without_a_warning(package):
     "program",
     [
         "import journeysim.branch as branch; branch.metrics.compute_metrics",
-        "from journeysim.journey import Journey\n"
-        "Journey(journey='A', touchpoints={'a': {}}, arrivals='1 per hour')",
-        "from journeysim.journey import to_former_path as f\n"
-        "assert f('behaviour.churn') == 'behaviour.leaving'",
+        (
+            "from journeysim.journey import Journey\n"
+            "Journey(journey='A', touchpoints={'a': {}}, arrivals='1 per hour')"
+        ),
+        (
+            "from journeysim.journey import to_former_path as f\n"
+            "assert f('behaviour.churn') == 'behaviour.leaving'"
+        ),
     ],
 )
 def test_a_name_works_without_any_earlier_import(program):

@@ -13,6 +13,7 @@ import pytest
 from tests.conftest import ROOT
 
 import journeysim
+from journeysim.utils.former_exports import FORMER_EXPORTS
 from journeysim.utils.former_names import FORMER_NAMES
 
 
@@ -51,12 +52,13 @@ def test_only_the_conveniences_import_upwards_even_for_types():
         packages = re.findall(r"\n +from journeysim\.(\w+)", path.read_text(encoding="utf-8"))
         if any(depth[package] < own for package in packages):
             upward.add(path.name)
-    methods_of_results = {"shortcuts.py", "run_result.py", "variant_comparison.py", "results.py"}
-    assert upward == methods_of_results | {"former_arguments.py", "guesses.py"}
+    methods_of_results = {"shortcuts.py", "run_result.py", "variant_comparison.py"}
+    plots = {"branch_from_log.py", "customers.py", "sensitivity_analysis.py"}
+    assert upward == methods_of_results | plots | {"mends.py"}  # the hint on a key of a scenario
 
 
 def test_subpackages_export_only_names_used_elsewhere():
-    """`calibration`, `report` and `search` are public, so test_interface.py checks their names."""
+    """Other tests check the public packages, such as `report`, and the `FORMER_EXPORTS`."""
     imported = defaultdict(set)
     for path in (
         path for folder in ("src", "tests", "tools", "bench") for path in (ROOT / folder).rglob("*.py")
@@ -77,7 +79,9 @@ def test_subpackages_export_only_names_used_elsewhere():
     unused = [
         f"{module.name}.{name}"
         for module in pkgutil.iter_modules(journeysim.__path__)
-        if module.ispkg and f"\njourneysim.{module.name}: " not in promised
+        if module.ispkg
+        and module.name not in FORMER_EXPORTS
+        and f"\njourneysim.{module.name}: " not in promised
         for name in getattr(importlib.import_module(f"journeysim.{module.name}"), "__all__", ())
         if name not in imported[module.name] and name != "main"
     ]

@@ -8,7 +8,7 @@ import pytest
 pytestmark = pytest.mark.slow
 
 CHECK = "from journeysim.cli import main; main()"
-SLOW_TO_IMPORT = {"matplotlib", "scipy", "report", "teach"}
+SLOW_TO_IMPORT = {"matplotlib", "polars", "scipy", "branch.simulate", "running.outcome", "report", "teach"}
 
 
 def list_imported_modules(code, folder, *arguments):

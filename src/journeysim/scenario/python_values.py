@@ -10,7 +10,7 @@ from typing import Any
 
 from journeysim.errors import InputError, preview_value
 from journeysim.journey.load import require_unedited
-from journeysim.journey.schema.changes import build_patches
+from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch, to_plain_data
 from journeysim.journey.schema.sketch import to_short_map

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, Problem
-from journeysim.journey.schema.changes import parse_setting, read_patches, read_removals
+from journeysim.journey.patching.changes import parse_setting, read_patches, read_removals
 from journeysim.journey.schema.patches import REMOVE, Patch
 from journeysim.journey.schema.problems import make_problem, sort_problems
 from journeysim.journey.yaml.reader import Document, Loc, get_nested

@@ -18,7 +18,7 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.branch.cases.warm_up import count_warm_up_days
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
-from journeysim.journey.schema.changes import parse_setting
+from journeysim.journey.patching.changes import parse_setting
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.yaml.reader import Document

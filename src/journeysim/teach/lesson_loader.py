@@ -16,7 +16,7 @@ from pydantic import ValidationError
 
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.examples import resolve_file
-from journeysim.journey.schema.changes import CHANGE_KEYS
+from journeysim.journey.patching.changes import CHANGE_KEYS
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import convert_validation_error, make_problem, sort_problems
 from journeysim.journey.yaml.reader import (

@@ -13,11 +13,11 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
-import polars as pl
 import yaml
 
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.language import describe_os_error, lazy_format
+from journeysim.utils.deferred import pl
 
 _IS_WINDOWS = os.name == "nt"
 """On Windows, a file that is open in another program cannot be replaced or deleted."""

@@ -188,11 +188,11 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
             "build_journey build_map_or_sketch load_journey parse_journey require_unedited validate_leniently"
         ),
         "journey.measured": "estimate_arrivals_yaml",
-        "journey.patching.documents": "apply_patches",
-        "journey.patching.maps": "can_patch_recorded_days drop_orphaned_measurements reassign_recorded_needs",
-        "journey.schema.changes": (
+        "journey.patching.changes": (
             "CHANGE_KEYS build_patches parse_setting read_patches read_removals to_change_entry"
         ),
+        "journey.patching.documents": "apply_patches",
+        "journey.patching.maps": "can_patch_recorded_days drop_orphaned_measurements reassign_recorded_needs",
         "journey.schema.demand": "Appointments BookedArrivals Population RecordedArrivals",
         "journey.schema.distributions": (
             "DISTRIBUTION_FAMILIES Distribution SHARES_TOLERANCE scale_distribution scale_duration"

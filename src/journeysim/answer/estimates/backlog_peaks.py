@@ -5,11 +5,12 @@ from __future__ import annotations
 from datetime import date, timedelta
 from math import inf
 from statistics import fmean, median_low
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-import polars as pl
+from journeysim.utils.deferred import pl
 
-from journeysim.running.outcome import RunData
+if TYPE_CHECKING:
+    from journeysim.running.outcome import RunData
 
 
 class BacklogPeak(NamedTuple):

@@ -12,7 +12,6 @@ from dataclasses import dataclass, replace
 from typing import Final, Literal, NamedTuple
 
 import numpy as np
-import polars as pl
 
 from journeysim.compiled import two_sided_p
 from journeysim.errors import format_shell_command
@@ -29,6 +28,7 @@ from journeysim.market.parameters.uncertainty import (
 from journeysim.scenario.sampled_parameters import list_central_parameters
 from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
+from journeysim.utils.deferred import pl
 from journeysim.utils.units import FloatArray
 
 PayoffVerdict = Literal[

@@ -11,8 +11,8 @@ from pydantic import ValidationError
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import REFERENCE_WEEK
 from journeysim.journey.load import build_journey, require_unedited
+from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches
-from journeysim.journey.schema.changes import build_patches
 from journeysim.journey.schema.demand import Arrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import (

@@ -21,8 +21,8 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
 from journeysim.errors import InputError, Problem, preview_value, suggest_name
+from journeysim.journey.patching.changes import read_patches
 from journeysim.journey.patching.documents import apply_patches
-from journeysim.journey.schema.changes import read_patches
 from journeysim.journey.schema.json_schema import to_json_schema
 from journeysim.journey.schema.mends import UnknownKey
 from journeysim.journey.schema.patches import Patch
