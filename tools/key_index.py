@@ -72,6 +72,7 @@ def _walk_keys(annotation: Any, path: _Path) -> Iterator[_Path]:
     if get_origin(annotation) is dict:
         yield from _walk_keys(get_args(annotation)[1], (*path, ("NAME", "NAME")))
     elif isinstance(annotation, type) and issubclass(annotation, BaseModel) and len(path) < _MAX_DEPTH:
+        annotation.model_rebuild()  # resolves forward references, as loading a file would
         for name, field in annotation.model_fields.items():
             key = field.alias or name
             yield (inner := (*path, (key, get_facts(field).former or key)))

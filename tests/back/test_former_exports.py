@@ -4,11 +4,14 @@ import hashlib
 import importlib
 import inspect
 import pickle
+import re
 import subprocess
 import sys
 
 import pytest
 
+import journeysim
+from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.utils.former_exports import FORMER_EXPORTS
 
 pytestmark = pytest.mark.filterwarnings("error")
@@ -34,6 +37,26 @@ def test_every_name_is_served_without_a_warning(package):
         for name in names.split():
             assert imported[name] is vars(sys.modules[f"journeysim.{home}"])[name]
             assert not inspect.ismodule(imported[name])
+
+
+@pytest.mark.parametrize("package", FORMER_EXPORTS)
+def test_documented_names_keep_their_static_types(package):
+    source = inspect.getsource(importlib.import_module(f"journeysim.{package}"))
+    documented = {*journeysim.__all__, "Execution"} & {*list_names(package)}
+    assert {*re.findall(r"\b(\w+) as \1\b", source)} == documented
+
+
+def test_step_expressions_are_still_in_their_former_module():
+    from journeysim.branch import IS_STAFFED
+    from journeysim.branch.engines import steps
+
+    assert steps.IS_STAFFED is IS_STAFFED
+
+
+def test_a_model_pickled_before_a_key_was_added_gets_its_default():
+    programme = Programme(win_back=0.1)
+    del vars(programme)["contacted_share"]
+    assert pickle.loads(pickle.dumps(programme)).contacted_share == 1
 
 
 @pytest.mark.slow

@@ -11,6 +11,7 @@ from collections import defaultdict
 
 import pytest
 from tests.conftest import ROOT
+from tools.signatures import read_signatures
 
 import journeysim
 from journeysim.utils.former_exports import FORMER_EXPORTS
@@ -74,6 +75,9 @@ def test_subpackages_export_only_names_used_elsewhere():
     for package, names in re.findall(r"^(?:journeysim\.)?(\w+):(.*(?:\n +.*)*)", released, re.MULTILINE):
         former = FORMER_NAMES.get(package, {})
         imported[package] |= {former.get(name, name).rpartition(":")[2] for name in names.split()}
+    for path, _ in read_signatures():  # released functions and classes
+        package, _, name = path.partition(".")
+        imported[package].add(name)
     imported["exploration"] |= {*FORMER_NAMES["exploration"]}
     promised = (ROOT / "docs/reference/interface.txt").read_text(encoding="utf-8")
     unused = [

@@ -283,7 +283,7 @@ def test_command_saves_or_serves_a_saved_run(counter, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("flag", "hint"), [("--option", "Third investigator"), ("--need", "claim")])
 def test_unknown_name_is_refused_before_simulating(tmp_path, monkeypatch, flag, hint):
-    monkeypatch.setattr("journeysim.answer.run_scenario", None)
+    monkeypatch.setattr("journeysim.answer.finished_run.run_scenario", None)
     done = run_command("animate", "clear-the-backlog", flag, "claims", folder=tmp_path)
     assert done.returncode == 2
     assert hint in done.stderr.rpartition("hint")[2]

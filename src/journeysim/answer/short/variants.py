@@ -63,26 +63,29 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
         verdict = (_compare_variants(runs, asked[0]), conclusion)
     elif questions:
         verdict = (first.verdict[0], conclusion)
-    notes = [*first.notes]
-    for variant, answer in others:
-        own = (note for note in answer.notes if note not in first.notes)
-        notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
-    admitted = [each.side_effects for each in (first, *dict(others).values()) if each.side_effects]
-    notes.sort(key=lambda note: not note.endswith((*admitted,)))
-    of_any = tuple(note for each in (first, *dict(others).values()) for note in each.kept_notes)
-    kept = tuple(note for note in notes if note.endswith(of_any))[: len(OVERRATED)]
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
     return replace(
-        first,
+        _merge_notes(first, dict(others)),
         verdict=verdict
         if first.verdict[0] in "".join(verdict)
         else (mark_illustration(verdict[0]), *verdict[1:]),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
-        notes=limit_notes(notes, kept),
-        kept_notes=kept,
-        side_effects=notes[0] if admitted else "",
         footer=(scope, *first.footer),
     )
+
+
+def _merge_notes(first: ShortAnswer, others: Mapping[str, ShortAnswer]) -> ShortAnswer:
+    """Return the first variant's answer with the notes that only other variants have."""
+    notes, answers = [*first.notes], (first, *others.values())
+    for variant, answer in others.items():
+        own = (note for note in answer.notes if note not in first.notes)
+        notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
+    admitted = tuple(each.side_effects for each in answers if each.side_effects)
+    notes.sort(key=lambda note: not note.endswith(admitted))
+    kept_by_any = tuple(note for each in answers for note in each.kept_notes)
+    kept = tuple(note for note in notes if note.endswith(kept_by_any))[: len(OVERRATED)]
+    side_effects = notes[0] if admitted else ""
+    return replace(first, notes=limit_notes(notes, kept), kept_notes=kept, side_effects=side_effects)
 
 
 def _compare_variants(runs: Mapping[str, ComparedRun], key: MetricKey) -> str:
