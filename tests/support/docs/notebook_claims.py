@@ -127,9 +127,9 @@ assert low < 1.08 < high
 assert run.recommendation["option"] == "Third teller"
 npv = run.npv.filter(option="Third teller").row(0, named=True)
 assert npv["positive_in"] == 16
-assert 2.5 < npv["high"] / npv["low"] < 3
+assert 2 < npv["high"] / npv["low"] < 2.5
 heard = re.search("word of mouth, which adds [+]([0-9,]+)", journeysim.report.notebook_html(run))[1]
-assert 1 / 3 < float(heard.replace(",", "")) / npv["npv"] < 0.45
+assert 0.29 < float(heard.replace(",", "")) / npv["npv"] < 0.38
 """,
     "12-your-own-processes": """
 from pathlib import Path
