@@ -94,9 +94,14 @@ def list_drawn_parameters(scenario: Scenario) -> tuple[UncertainParameter, ...]:
     return list_uncertain_parameters(MarketOption(option.name, option.market, option.behaviour))
 
 
+def is_centred(scenario: Scenario) -> bool:
+    """Return whether a scenario has uncertain parameters, and fixes them at their central values."""
+    return scenario.baseline_option.market is not None and scenario.parameter_sampling == "central"
+
+
 def list_central_parameters(scenario: Scenario) -> tuple[UncertainParameter, ...]:
     """Return the groups of parameters that ``parameter_sampling: central`` fixes at their means, if any."""
-    return list_drawn_parameters(scenario) if scenario.parameter_sampling == "central" else ()
+    return list_drawn_parameters(scenario) if is_centred(scenario) else ()
 
 
 def compute_central_values(scenario: Scenario) -> dict[str, float]:

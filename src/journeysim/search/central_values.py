@@ -14,7 +14,7 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.language import lazy_format
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS, RECOMMENDED
 from journeysim.market.parameters.uncertainty import CHOOSING, REPUTATION_WEIGHT
-from journeysim.scenario.sampled_parameters import apply_central_values, list_drawn_parameters
+from journeysim.scenario.sampled_parameters import apply_central_values, is_centred, list_drawn_parameters
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.search.parameters import (
     DurationParameter,
@@ -36,11 +36,6 @@ _FACTOR_TOLERANCE = 0.001
 """A skewed range with a mean of 1 has 16 samples whose mean is this close to 1."""
 _TELLING = QUESTIONS[RECOMMENDED].fitted_path
 _CHOICE_SHARES = ("choosing.by_reputation", "choosing.by_size", "choosing.by_convenience")
-
-
-def is_centred(scenario: Scenario) -> bool:
-    """Return whether a scenario has uncertain parameters, and fixes them at their central values."""
-    return scenario.baseline_option.market is not None and scenario.parameter_sampling == "central"
 
 
 def centre_options(scenario: Scenario, options: Sequence[Option]) -> Sequence[Option]:

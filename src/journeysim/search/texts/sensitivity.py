@@ -31,7 +31,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.metric_table import METRICS, to_current_metric
-from journeysim.search.central_values import is_centred
+from journeysim.scenario.sampled_parameters import is_centred
 from journeysim.search.findings import find_sensitivity_answer
 from journeysim.search.parameters import CALIBRATED
 from journeysim.search.ranking import sign_of
