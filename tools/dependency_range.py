@@ -37,6 +37,7 @@ COMMANDS = (
     "new branch --market",
     *(f"new from-{kind} --from spreadsheets/steps.{kind}" for kind in SPREADSHEETS),
     "examples",
+    "guide",
     "check four-tellers",
     "run market.yaml --replications 2 --set 'market.network={file: ties.gml}'",
     "arrivals city-branch counts.csv",

@@ -13,6 +13,7 @@ STEPS = {
     "journeysim report": ("a printable report of this run", "生成这次运行的报告，可以打印"),
     "journeysim new --example advisers-help my-bank": ("a copy to edit", "复制一份，自己修改"),
     "journeysim run lunch-hour": ("a larger study, in about a minute", "更大的例子，约需一分钟"),
+    "journeysim guide": ("how to write your own map", "怎样写自己的旅程图"),
     "journeysim examples": ("all bundled examples", "列出全部内置示例"),
 }
 """Each command with its purpose, in the order of `LANGUAGES`."""

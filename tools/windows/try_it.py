@@ -51,6 +51,7 @@ for words in json.loads(sys.argv[1]):
 """
 _COMMANDS = (
     ("--version",),
+    ("guide", "--lang", "en"),
     ("new", "branch", "--lang", "en"),
     ("new", "网点", "--lang", "zh"),
     ("check", "网点\\what-if.yaml", "branch/branch.yaml", "saved.yaml"),

@@ -7,7 +7,8 @@ GETTING_STARTED = """\b
 Getting started:
   journeysim new my-branch                    create a map of your own branch
   journeysim run lunch-hour                   run an example
-  journeysim examples                         list the examples that you can copy"""
+  journeysim examples                         list the examples that you can copy
+  journeysim guide                            learn to write a map, on one page"""
 
 EXIT_CODES_HELP = "Exit codes: 0 success, 2 invalid input, 3 stopped early, 1 internal error."
 
@@ -36,6 +37,17 @@ of a file.
 Examples:
   journeysim examples
   journeysim new --example win-back my-win-back
+""",
+    ),
+    "guide": (
+        "Print a one-page guide to writing a map.",
+        """Print the manual's page "Write a map": three complete scenarios to copy (a branch, a journey of
+weeks and a phone queue), and further lines that maps often need.
+
+\b
+Examples:
+  journeysim guide
+  journeysim guide > guide.txt
 """,
     ),
     "review": (

@@ -136,6 +136,7 @@ class Sandbox:
         self.run_in_full: set[Path] = set()
         for name in ("journeys", "lessons", "scenarios"):
             shutil.copytree(ROOT / name, self.shipped / name)
+        (self.shipped / "docs").symlink_to(ROOT / "docs")  # `guide` prints one of the pages
         for pattern, replacements in SMALLER_FILES.items():
             for path in set(self.shipped.glob(pattern)) - {
                 self.shipped / "scenarios" / name for name in UNSCALED_FILES

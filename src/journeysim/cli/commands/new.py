@@ -1,7 +1,8 @@
-"""The ``new`` and ``examples`` commands, which create a starter map, or list and copy the examples."""
+"""The commands that help with a first map: ``new``, ``examples`` and ``guide``."""
 
 from __future__ import annotations
 
+import shutil
 from pathlib import Path
 from typing import Annotated
 
@@ -9,6 +10,7 @@ import typer
 
 from journeysim.cli.commands.runs import LanguageOption
 from journeysim.cli.guard import guess_language, print_stdout, read_language_setting
+from journeysim.cli.help_format import MAX_HELP_WIDTH
 from journeysim.errors import InputError, format_command, suggest_name
 from journeysim.examples import SHIPPED_DIR, collect_referenced_files, find_shipped_file, list_shipped_names
 from journeysim.language import (
@@ -28,6 +30,7 @@ _BEST = [
     for name in ("advisers-help", "lunch-hour", "bad-month", "viral-video", "decide-in-a-week", "win-back")
 ]
 _CHECKS = ["journeys/classic-bank", "journeys/machine-repair", "scenarios/city", "journeys/measured-branch"]
+_GUIDE_PAGES = {"en": "docs/how-to/write-a-map.md", "zh": "docs/zh/write-a-map.md"}
 
 
 def new(
@@ -125,6 +128,16 @@ def examples(lang: LanguageOption = None) -> None:
     with use_language(guess_language([], lang)):
         print_stdout(_format_example_list())
         print_stdout("\n" + _("To copy an example: journeysim new --example NAME FOLDER"))
+
+
+def guide(lang: LanguageOption = None) -> None:
+    """Print the manual's page on writing a map."""
+    from journeysim.cli.texts.guide import format_page
+
+    width = min(shutil.get_terminal_size((MAX_HELP_WIDTH, 24)).columns, MAX_HELP_WIDTH)
+    with use_language(guess_language([], lang)):
+        page = SHIPPED_DIR / _GUIDE_PAGES[get_language()]
+        print_stdout(format_page(page.read_text(encoding="utf-8"), width))
 
 
 def _format_example_list() -> str:

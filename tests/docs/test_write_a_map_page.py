@@ -1,0 +1,86 @@
+"""Tests that the page "Write a map" can be copied from, in the manual and as `journeysim guide` prints it."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from tests.conftest import ROOT
+from tests.support.commands import journeysim
+from tests.support.docs.blocks import blocks
+
+from journeysim import run
+from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.utils.text_tables import measure_display_width
+
+PAGES = {"en": ROOT / "docs/how-to/write-a-map.md", "zh": ROOT / "docs/zh/write-a-map.md"}
+SCENARIOS = {
+    block.written_to.removesuffix(".yaml"): block.text
+    for page in PAGES.values()
+    for block in blocks(page)
+    if block.language == "yaml"
+}
+
+
+def list_further_lines(page):
+    """Return the example and the line of each row of the page's table."""
+    _head, *rows = re.findall(r"(?m)^\| .+ \| (.+) \| (.+) \|$", page.read_text(encoding="utf-8"))
+    return [(example, line.replace("`", "")) for example, line in rows]
+
+
+FURTHER_LINES = [row for page in PAGES.values() for row in list_further_lines(page)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
+    file = tmp_path / "copy.yaml"
+    file.write_text(SCENARIOS[name], encoding="utf-8")
+    checked = journeysim("check", str(file))
+    assert (checked.returncode, checked.stderr) == (0, "")
+    one_month = SCENARIOS[name].replace("months: 12", "months: 1, warm_up_months: 1")
+    metric = "days_to_success_mean" if "outcomes:" in one_month else "wait_mean_min"
+    metrics = run(parse_scenario(one_month, name, ROOT), replications=2, jobs=1, steps=False).metrics.filter(
+        metric=metric
+    )
+    today, *options = (each["value"].mean() for each in metrics.partition_by("option"))
+    assert max(options) < today
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_further_lines_change_the_results_of_their_example_without_a_warning(name):
+    """A line that changes more than it names would draw a warning."""
+    lines = [line for example, line in FURTHER_LINES if example == name]
+    journey = re.split(r"(?m)^(?:market|options):", SCENARIOS[name])[0]
+    options = "".join(f"  line {number}: {{{line}}}\n" for number, line in enumerate(lines))
+    scenario = parse_scenario(f"{journey}options:\n  Today: {{}}\n{options}", name, ROOT)
+    assert [warning.sentence for warning in scenario.warnings] == []
+    metrics = run(scenario, days=14, replications=2, jobs=1, steps=False).metrics
+    today, *changed = metrics.partition_by("option", include_key=False)
+    assert [line for line, results in zip(lines, changed, strict=True) if results.equals(today)] == []
+
+
+def test_further_lines_name_the_examples():
+    assert {example for example, _ in FURTHER_LINES} == SCENARIOS.keys()
+
+
+@pytest.mark.parametrize("language", PAGES)
+def test_guide_prints_the_blocks_and_lines_whole_and_the_prose_wrapped(language, tmp_path):
+    page = PAGES[language]
+    done = journeysim("guide", "--lang", language, folder=tmp_path, columns=60)
+    assert (done.returncode, done.stderr) == (0, "")
+    files = dict(re.findall(r"(?ms)^# -+ (\S+) -+\n(.*?)^# -+$", done.stdout))
+    assert files == {block.written_to: block.text for block in blocks(page) if block.written_to}
+    assert len(files) == 3
+    assert [line for _, line in list_further_lines(page) if f"\n    {line}\n" not in done.stdout] == []
+    prose = re.sub(r"(?ms)^# -+ .*?^# -+$|^    [^\n]*", "", done.stdout)
+    assert max(map(measure_display_width, prose.splitlines())) <= 60
+    assert max(map(measure_display_width, done.stdout.splitlines())) <= 104
+    assert not re.search(r"```|\]\(|\.md\b|\|", done.stdout)
+
+
+def test_guide_follows_the_language_of_a_terminal(monkeypatch):
+    monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
+    assert journeysim("guide", at_terminal=True).stdout.startswith("写一张旅程图\n")
+    assert journeysim("guide").stdout.startswith("Write a map\n")
