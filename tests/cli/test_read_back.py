@@ -32,6 +32,10 @@ def check(tmp_path):
             "Every day 08:00-12:00; open on public holidays too Arrivals 40 customers",
         ),
         ({"hours": "08:00-12:00", "arrivals": {"per_hour": 9, "day_factor": {"sun": 0}}}, "Mon to Sat 08:00"),
+        (
+            {"segments": {"old": {"share": 0.25, "day_factor": {"15th": 2}}, "young": {"share": 0.75}}},
+            "80 customers a day old: 15th ×2 old 25%, young 75%",
+        ),
         ({"country": "DE", "hours": {"mon": "08:00-12:00", "holiday": "closed"}}, "holiday closed Arrivals"),
         ({"staff": {"clerks": {"count": 3, "kind": "machine"}}}, "clerks: 3 machines; no cost"),
         ({"patience": "15 min"}, "15 min on average; 28% would give up within 5 min"),

@@ -32,7 +32,8 @@ options:
 
 # Arrivals
 replayed log:
-  masks: &rates [fixed population, steady arrivals, holidays, overnight hours, open round the clock, longer hours]
+  masks: &rates [fixed population, steady arrivals, holidays, overnight hours, open round the clock, longer hours,
+    peak day of a segment]
   journey: {arrivals: {per_hour: ~, from_log: {file: log.csv, time: at}}}
   days: 14
 recorded days:
@@ -64,6 +65,8 @@ holidays:
     day_types: {payday: [6th or before]}
     hours: {holiday: closed}  # such as Monday, 18 January
     arrivals: {day_factor: {payday: 1.5}}
+peak day of a segment:
+  journey: {segments: {vip: {day_factor: {mon: 2, 13th: 0}}}}
 midday closure:
   journey: {hours: {mon: "09:00-10:00, 10:30-11:30", at_close: leave}}
 overnight hours:

@@ -25,7 +25,7 @@ from journeysim.teach.lesson import build_lesson_schema
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
 KEYS = PAGES["journey"].read_text(encoding="utf-8")
-SHORT_MAP, CALENDAR, _OUT_OF_HOURS, PEOPLE, *_ = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
+SHORT_MAP, CALENDAR, PENSION_DAY, _OUT_OF_HOURS, PEOPLE, *_ = re.findall(r"(?s)```yaml\n(.*?)```", PAGE)
 FULL_MAP = """\
 journey: One counter
 hours: {open: 09:00, close: 17:00}
@@ -78,6 +78,13 @@ def test_calendar_example_behaves_as_described() -> None:
     assert journey.roster_on("tellers", date(2027, 2, 10))[-1] == (1050, 0)
     assert journey.per_hour_on(date(2027, 2, 10))[0] == (510, 24)
     assert journey.hours_on(date(2027, 12, 24)) is None
+
+
+def test_pension_day_example_behaves_as_described() -> None:
+    data = {**parse_document(FULL_MAP, "page").data, **parse_document(PENSION_DAY, "page").data}
+    journey = parse_journey(json.dumps(data), "page")
+    usual, peak = (journey.per_hour_on(date(2027, 1, day))[0][1] for day in (14, 15))
+    assert peak == pytest.approx(1.3 * usual)
 
 
 def test_leave_example_behaves_as_described() -> None:

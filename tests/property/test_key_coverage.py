@@ -23,7 +23,7 @@ SHARED = """
     arrivals.appointments arrivals.counts arrivals.from_log arrivals.day_factor arrivals.visit_frequency
     country day_types recorded working_time_rules assumed limitations measured observed_satisfaction
     validation_status margin_per_year patience touchpoints.*.patience needs.*.importance
-    segments.*.talkativeness staff.*.absent staff.*.count staff.*.people staff.*.shifts
+    segments.*.day_factor segments.*.talkativeness staff.*.absent staff.*.count staff.*.people staff.*.shifts
 """
 """Paths that only code outside the engines and the scorer reads, such as the calendar or the market."""
 ONLY_SCORED = {"encounter_weight", "attentive_share", "blame", "moment_of_truth"}

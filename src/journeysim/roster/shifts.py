@@ -18,7 +18,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.errors import InputError
-from journeysim.journey.calendar.days import format_span, get_day_keys, is_weekday_term, parse_day_terms
+from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import format_weekdays_key
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import get_required_break_min
@@ -304,7 +304,7 @@ def _name_atypical_days(
     journey: Journey, dates: Sequence[date], expected: Mapping[date, _DemandProfile], atypical: set[date]
 ) -> dict[str, list[date]]:
     """Group atypical dates by the last key of the map that matches them, beginning with the last key."""
-    keys = [*journey.day_types, *get_day_keys(journey.arrivals.per_hour), *journey.arrivals.factors]
+    keys = [*journey.day_types, *journey.arrival_day_keys]
     terms = dict.fromkeys(term for key in keys for term in parse_day_terms(key, journey.day_types))
     named: dict[str, list[date]] = {}
     for key in reversed([term for term in terms if not is_weekday_term(term)]):
@@ -324,8 +324,8 @@ def _build_special_kinds(
     """Return the types of the named dates, whose shifts add to those of the weekday ``kinds``."""
     demand_factors: dict[str, _DemandProfile] = {}
     for key, (day, *_) in reversed(named.items()):
-        factor = expected[day].customers.sum() / max(typical[day.weekday()].customers.sum(), 1e-9)
-        demand_factors[key] = _DemandProfile(expected[day].spans, np.array([factor]))
+        factors = expected[day].customers.sum(axis=1) / max(typical[day.weekday()].customers.sum(), 1e-9)
+        demand_factors[key] = _DemandProfile(expected[day].spans, factors[:, None])
     busier = []
     # Equally busy keys, such as the 10th and the 25th, are merged into one day type.
     for keys in _group_similar_days(demand_factors):
@@ -364,7 +364,7 @@ class _DemandProfile:
     """A day's opening hours and its expected arrivals in each half hour from opening."""
 
     spans: tuple[Span, ...]
-    customers: FloatArray
+    customers: FloatArray  # shape (segments, half hours), or one row if the mix is the same on all days
 
     def is_similar(self, other: _DemandProfile) -> bool:
         """Return whether two days have the same opening hours and nearly the same arrival pattern."""
@@ -379,11 +379,12 @@ def _compute_demand_profile(journey: Journey, day: date) -> _DemandProfile:
     """
     plan, hours = plan_day(journey, day), journey.hours_on(day)
     if plan is None or hours is None:
-        return _DemandProfile((), np.zeros(0))
+        return _DemandProfile((), np.zeros((1, 0)))
     ticks, arrivals = plan.cumulative_arrivals
     half_hour = to_ticks(HALF_HOUR_MIN)
     half_hours = np.arange(plan.opens, plan.closes + half_hour, half_hour)
-    return _DemandProfile(hours.spans, np.diff(np.interp(half_hours, ticks, arrivals)))
+    shares = journey.walk_in_shares_on(day) if journey.segment_day_factors else np.ones(1)
+    return _DemandProfile(hours.spans, np.outer(shares, np.diff(np.interp(half_hours, ticks, arrivals))))
 
 
 def _compute_typical_profile(days: Sequence[date], journey: Journey) -> _DemandProfile:

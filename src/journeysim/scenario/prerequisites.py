@@ -181,6 +181,7 @@ def _is_beside(key: str) -> Callable[[Journey, Loc], bool]:
 
 _FAILURE_REASON = gettext_noop("{key} only applies to a step that can fail")
 _FAILURE_HINT = gettext_noop("give the step a failure_rate, such as 5%")
+_RATES_REASON = gettext_noop("{key} only applies to arrivals that are given as rates")
 _HOURS_HINT = gettext_noop("extend hours, or remove this entry")
 
 PREREQUISITES = (
@@ -331,8 +332,28 @@ PREREQUISITES = (
     ),
     # Days and times.
     Prerequisite(
+        "segments.*.day_factor",
+        lambda journey, _: journey.arrivals.recorded is None,
+        _RATES_REASON,
+        gettext_noop(
+            "delete the map's section recorded, or replace arrivals.from_log with arrivals.per_hour"
+        ),
+    ),
+    Prerequisite(
+        "segments.*.day_factor",
+        lambda journey, _: journey.has_arrival_rates,
+        _RATES_REASON,
+        gettext_noop("add arrivals.per_hour to the map"),
+    ),
+    Prerequisite(
+        "segments.*.day_factor",
+        lambda journey, loc: journey.segments[str(loc[1])].share != 0,
+        gettext_noop("{key} only applies to customers without an appointment, and this segment has none"),
+        gettext_noop("give the segment a share above 0"),
+    ),
+    Prerequisite(
         "arrivals.per_hour.* arrivals.day_factor.* arrivals.day_of_week.* staff.*.count.* staff.*.more.* "
-        "queues.*.tickets_per_day.* queues.*.last_ticket.*",
+        "queues.*.tickets_per_day.* queues.*.last_ticket.* segments.*.day_factor.*",
         _is_day_open,
         gettext_noop("{key} is outside the opening hours"),
         _HOURS_HINT,

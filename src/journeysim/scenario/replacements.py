@@ -212,7 +212,10 @@ class Replacement:
         if (journey := self._journey) is None:
             return
         for day, hours in journey.hours_of(journey.open_dates).items():
-            steps = journey.roster_on(str(loc[1]), day) if loc[0] == "staff" else journey.per_hour_on(day)
+            if loc[0] == "staff":
+                steps = journey.roster_on(str(loc[1]), day)
+            else:  # without the segments' day factors
+                steps = journey.arrivals.per_hour_on(journey.calendar, day, hours)
             scale = 1 if loc[0] == "staff" else journey.arrivals.factor_on(journey.calendar, day) or 1
             yield from (get_step_value(steps, at) / scale for span in hours.spans for at in range(*span, 10))
 

@@ -70,7 +70,7 @@ def _is_supplied(journey: Journey, loc: Loc) -> bool:
     """Return whether a setting comes from ``fit``, or from a bundled map or a copy of one."""
     document = journey.document
     is_fitted = journey.validation_status is not None or not journey.assumed
-    is_from_fit = is_fitted and not _FITTED_KEYS.isdisjoint(loc)
+    is_from_fit = is_fitted and not _FITTED_KEYS.isdisjoint(loc) and loc[:3:2] != ("segments", "day_factor")
     if document.where(loc).file == journey.file and (is_from_fit or document.folder == _BUNDLED_MAPS):
         return True
     originals = _read_originals(journey.name, frozenset(journey.touchpoints))

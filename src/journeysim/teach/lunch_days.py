@@ -18,6 +18,7 @@ from journeysim.branch.simulate import simulate_batches
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import get_step_value
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.statistics import paired_difference
 from journeysim.teach.playback import REPLICATION
 from journeysim.utils.units import NEVER, BoolArray, FloatArray, IntArray, format_time, to_minutes, to_ticks
@@ -220,9 +221,12 @@ def _simulate_peak(journeys: Sequence[Journey], day: OpenDay, group: str, shift:
     See `_shift_arrivals`.
     """
     changes = {"arrivals": _shift_arrivals(journeys[0], day, shift)}
-    arrivals = journeys[0].patched(changes).arrivals
+    # The shifted rates already include all day factors.
+    changes |= {join_path("segments", name, "day_factor"): {} for name in journeys[0].segment_day_factors}
+    patched = journeys[0].patched(changes)
+    sections = {"arrivals": patched.arrivals, "segments": patched.segments}
     # Rebuild each map, to discard values that were cached for the old arrivals.
-    shifted = [each.model_copy(update={"arrivals": arrivals}).with_staff({}) for each in journeys]
+    shifted = [each.model_copy(update=sections).with_staff({}) for each in journeys]
     return replace(simulate_lunch_plans(shifted, day, group), changes=changes)
 
 

@@ -34,6 +34,7 @@ def load(change, more=""):
         ("staff.clerks.absent: {2027-02-09..2027-02-16: 1}", "", date(2027, 2, 19)),
         ("staff.clerks.absent: {2027-03-20..2027-06-01: 1}", "", date(2027, 4, 2)),
         ("hours.2027-02-10: closed", "", date(2027, 2, 12)),
+        ("segments.customers.day_factor.2nd: 2", "", date(2027, 4, 2)),
         (PEAK, "days: 20", USUAL_END),
         (PEAK, "start_date: 2027-01-04", USUAL_END),
         (PEAK, "first_day: 2027-01-04", USUAL_END),

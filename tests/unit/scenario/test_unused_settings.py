@@ -46,6 +46,7 @@ CASES = [  # the rest of the map, the setting, its value, and a change that puts
     ({}, "arrivals.per_hour.sat", 4, SATURDAY),
     ({}, "arrivals.per_hour.mon-fri", {"09:00": 6, "17:00": 4}, {"hours.thu": "09:00-19:00"}),
     ({}, "arrivals.day_factor", {"sat": 2}, SATURDAY | {"arrivals.per_hour.sat": 4}),
+    ({}, "segments.gold.day_factor", {"sat": 2}, SATURDAY | {"arrivals.per_hour.sat": 4}),
     ({}, "staff.clerks.count", {"mon-fri": 2, "sat": 1}, None),
     ({}, "staff.clerks.more", {"sat": 1}, None),
     ({}, "queues.desk.tickets_per_day", {"sat": 10}, None),

@@ -184,6 +184,7 @@ class DayPlan:
     # by queue, for each calendar day of a continuous period in turn; empty if no queue limits its tickets
     ticket_limits: tuple[TicketLimits, ...] = ()
     outside_rosters: tuple[OutsideRoster, ...] = ()  # of the groups that follow their own shifts
+    segment_shares: tuple[float, ...] = ()  # each segment's share of ``rates``; empty for the map's shares
 
     @cached_property
     def rostered_ticks(self) -> tuple[int, ...]:
@@ -355,10 +356,10 @@ def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, .
             for each in (rosters, full_rosters)
         )
     arrivals = journey.arrivals
-    rates = tuple(arrivals.per_hour_on(journey.calendar, day, hours))
+    rates, shares = tuple(journey.per_hour_on(day)), journey.segment_demand_on(day).shares
     tickets = _list_ticket_limits(journey, day)
     plan = _intern_day_plan(
-        hours.spans, hours.at_close == "serve", rates, rosters, full_rosters, tickets, outside
+        hours.spans, hours.at_close == "serve", rates, shares, rosters, full_rosters, tickets, outside
     )
     if arrivals.volume_factor == 0 and arrivals.appointments is None and arrivals.population is None:
         # A branch with no arrivals counts as closed, so its staff are not paid.
@@ -390,6 +391,7 @@ def _intern_day_plan(
     spans: tuple[Span, ...],
     serves_after_close: bool,
     rates: StepFunction,
+    segment_shares: tuple[float, ...],
     rosters: tuple[StepFunction, ...],
     full_rosters: tuple[StepFunction, ...],
     ticket_limits: tuple[TicketLimits, ...],
@@ -423,6 +425,7 @@ def _intern_day_plan(
         ),
         ticket_limits=ticket_limits,
         outside_rosters=outside,
+        segment_shares=segment_shares,
     )
 
 

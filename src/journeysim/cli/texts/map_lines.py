@@ -122,8 +122,10 @@ def describe_arrivals(journey: Journey) -> Iterator[Line]:
     """Yield the number of customers, and the shares of their segments and needs."""
     if journey.is_default("arrivals"):
         return
-    factors = (f"{format_days_heading(days)} ×{n:g}" for days, n in journey.arrivals.factors.items() if n)
-    yield Line(_("; ").join(filter(None, (describe_volume(journey), list_briefly(factors)))))
+    factors = _list_factors({days: factor for days, factor in journey.arrivals.factors.items() if factor})
+    yield Line(_("; ").join(filter(None, (describe_volume(journey), factors))))
+    for name, own in journey.segment_day_factors.items():
+        yield Line(join_clauses(name, [_list_factors(own)]))
     if (slots := journey.arrivals.appointments) and slots.every_min and journey.groups_with_slots():
         text = _("one appointment slot every {time} for each of the {staff} on duty")
         staff = list_briefly(journey.groups_with_slots())
@@ -133,6 +135,10 @@ def describe_arrivals(journey: Journey) -> Iterator[Line]:
         if len(names) > 1 and mix.any():
             shares = zip(names, mix.sum(axis=axis) / mix.sum(), strict=True)
             yield Line(list_briefly(f"{translate_name(name)} {_format_share(n)}" for name, n in shares))
+
+
+def _list_factors(factors: Mapping[str, float]) -> str:
+    return list_briefly(f"{format_days_heading(days)} ×{factor:g}" for days, factor in factors.items())
 
 
 def describe_staff(journey: Journey) -> Iterator[Line]:

@@ -604,7 +604,7 @@ def _check_arrival_source(checker: MapChecker) -> None:
 def _warn_of_ignored_arrival_keys(checker: MapChecker) -> None:
     """Warn of the keys that have no effect because the map has no arrival rates."""
     arrivals = checker.journey.arrivals
-    if arrivals.per_hour is not None or arrivals.counts is not None:
+    if checker.journey.has_arrival_rates:
         return
     problem, keys = next(
         (idle for source, idle in _IGNORED_ARRIVAL_KEYS.items() if getattr(arrivals, source) is not None),
