@@ -59,6 +59,12 @@ def test_an_error_in_the_map_comes_with_the_offer(call, line, journey):
     assert done.stderr.count(OFFER) == 1
 
 
+@pytest.mark.parametrize("encoding", ["gbk", "utf-16", "utf-8-sig"])
+def test_offer_is_made_for_the_encodings_of_windows(tmp_path, encoding):
+    (tmp_path / "map.yaml").write_text(MAP, encoding=encoding, newline="\r\n")
+    assert journeysim("check", "map.yaml", folder=tmp_path).stderr.startswith(OFFER)
+
+
 @pytest.mark.parametrize(
     ("journey", "scenario"),
     [
