@@ -22,6 +22,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Self, TypeVar
+from unicodedata import normalize
 
 from journeysim.language import (
     LazyMessage,
@@ -289,18 +290,61 @@ def find_closest_name(name: str, known: Iterable[str], cutoff: float = 0.6) -> s
     return lowered[close[0]] if len(close) == 1 else None
 
 
+def is_misspelling(name: str, known: str) -> bool:
+    """Return whether a name differs from a known one only by a slip in each word, and not by a word.
+
+    >>> is_misspelling("servce time", "service_time"), is_misspelling("cost_per_day", "cost_per_year")
+    (True, False)
+    """
+    words, known_words = _split_words(name), _split_words(known)
+    if len(words) != len(known_words):
+        words, known_words = ["".join(words)], ["".join(known_words)]
+    for word, other in zip(words, known_words, strict=True):
+        length = max(len(word), len(other))
+        # In a short word, or at the start of a long one, more slips would give another word.
+        slips = 0 if length < 3 else 2 if length >= 8 and word[:3] == other[:3] else 1
+        if not _is_within_slips(word, other, slips):
+            return _is_within_slips("_".join(words), "_".join(known_words), int(len(known) > 4))
+    return True
+
+
+def _split_words(name: str) -> list[str]:
+    """Return the words of a name in lower case and without accents."""
+    return re.split(r"[-_ ]+", re.sub("[\u0300-\u036f]", "", normalize("NFKD", name.lower())))
+
+
+def _is_within_slips(word: str, other: str, slips: int) -> bool:
+    """Return whether so many letters added, dropped, replaced or swapped turn one word into the other."""
+    if word == other or not slips:
+        return word == other
+    while word[:1] == other[:1]:
+        word, other = word[1:], other[1:]
+    rests = [(word[1:], other), (word, other[1:]), (word[1:], other[1:]), (word[1::-1] + word[2:], other)]
+    return any(_is_within_slips(*rest, slips - 1) for rest in rests)
+
+
+def find_misspelt_name(name: str, known: Iterable[str]) -> str | None:
+    """Return the known name that ``name`` misspells, or the only one that it abbreviates, or else None."""
+    names = list(dict.fromkeys(known))
+    longer = [each for each in names if len(name) > 2 and each.lower().startswith(name.lower())]
+    close = [each for each in names if is_misspelling(name, each)]
+    return find_closest_name(name, close, cutoff=0) or (longer[0] if len(longer) == 1 else None)
+
+
+MAX_LISTED_NAMES = 8
+
+
 def suggest_name(name: str, known: Iterable[str]) -> str:
     """Return a "did you mean" hint for a misspelt name.
 
     If no known name is close, the hint lists all known names, provided that there are few.
     """
     names = list(dict.fromkeys(known))
-    close = find_closest_name(name, names)
-    if close is not None:
-        return lazy_format("did you mean {}?", close)
-    if 0 < len(names) <= 8:
+    close = find_misspelt_name(name, names)
+    if close is None and 0 < len(names) <= MAX_LISTED_NAMES:
         return lazy_format("known: {}", join_with_commas(names))
-    return ""
+    close = close or find_closest_name(name, names, cutoff=0.75)
+    return lazy_format("did you mean {}?", close) if close else ""
 
 
 def format_shell_command(words: Iterable[str]) -> str:

@@ -147,7 +147,7 @@ def test_invalid_appointment_rows_are_reported(folder: Folder) -> None:
     assert problems == [
         f"booked.csv:3:1: row 2, {required} 9-30, hint: for example 09:12:30",
         f"booked.csv:4:1: row 3, {required} 2027-01-04 10:00, hint: for example 09:12:30",
-        "booked.csv:5:1: row 4, column what: unknown need, found lone, hint: did you mean loan?",
+        "booked.csv:5:1: row 4, column what: unknown need, found lone, hint: known: cash, loan",
     ]
 
 

@@ -1,9 +1,14 @@
-"""What to do about an unknown key: rename it, move it to where it exists, or write it in another way."""
+"""What to do about an unknown key: rename it, move it to where it exists, or write it in another way.
+
+A hint keeps the meaning, or else says how it differs. A key therefore moves only within its *owner*: the
+step, segment, group or other part of the file in which it is written. Without a good guess, the hint names
+the guide.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
@@ -12,7 +17,7 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel, TypeAdapter, ValidationError
 from pydantic.fields import FieldInfo
 
-from journeysim.errors import find_closest_name, format_inline_value
+from journeysim.errors import MAX_LISTED_NAMES, find_misspelt_name, format_inline_value
 from journeysim.journey.calendar.days import parse_span
 from journeysim.journey.schema.bounds import get_annotated_type
 from journeysim.journey.schema.field_types import (
@@ -24,6 +29,7 @@ from journeysim.journey.schema.field_types import (
 from journeysim.journey.schema.key_hints import (
     KEY_ADVICE,
     NAMESAKES,
+    SHORT_WORD_LENGTH,
     find_intended_key,
     means,
 )
@@ -32,7 +38,7 @@ from journeysim.journey.schema.touchpoints import iter_names
 from journeysim.journey.yaml.keys import get_model_fields, iter_inner_models, list_paths
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.scalars import normalise_duration
-from journeysim.language import join_with_commas, lazy_format
+from journeysim.language import join_messages, join_with_commas, lazy_format
 
 _PLACES: dict[str, Loc] = {
     "ScenarioFile": (),
@@ -41,9 +47,11 @@ _PLACES: dict[str, Loc] = {
     "Behaviour": ("behaviour",),
 }
 """Where each kind of document stands in a scenario."""
+_DOCUMENTS = ("journey", "market", "behaviour")
 _CHOICES = {"Distribution": ("exponential", "gamma"), "LatenessDistribution": (), "NetworkForm": ()}
 """The mappings that choose a family, with the families to suggest first."""
 _ANY_NAME = "NAME"
+_IN_DAYS = re.compile(r"\d.*(day|week|天|日|周)")
 
 
 class Mend(NamedTuple):
@@ -52,13 +60,14 @@ class Mend(NamedTuple):
     hint: str
     target: Loc = ()
     value: Any = None
+    is_as_written: bool = False  # whether mistakes in the value are the user's, and not the mend's
 
 
 class _Home(NamedTuple):
     """A place in a scenario where a key exists. The best one sorts first."""
 
-    is_doubtful: bool  # whether the value does not suit it, or it needs more than this key
-    is_synonym: bool
+    is_doubtful: bool  # whether the value does not suit it
+    is_entry: bool  # whether the key would be the name of an entry
     remoteness: tuple[int, ...]
     number: int
     path: Loc
@@ -77,9 +86,12 @@ class UnknownKey:
         self.name, self.outer = str(self.loc[-1]), self.loc[:-1]
         self.value, self.siblings = self._get_written(self.loc), get_entries(self.document.data, *self.outer)
         self.fields = get_type_fields(find_type(self.model, self.outer))
-        self.owner = getattr(find_model(self.model, self.outer), "__name__", "")
-        self.is_change = self.rest is not None or self.owner in ("OptionFile", "VariantFile")
+        self.section = getattr(find_model(self.model, self.outer), "__name__", "")
+        self.is_change = self.rest is not None or self.section in ("OptionFile", "VariantFile")
         self.place = _PLACES.get(self.model.__name__, ("",))
+        self.here: Loc = (*self.place, *self.outer)
+        self.root = with_nested({}, self.place, self.document.data)
+        self.key_above = dict(zip([*self.siblings][1:], self.siblings, strict=False)).get(self.name)
 
     @staticmethod
     def get_scenario_format() -> type[BaseModel]:
@@ -92,27 +104,43 @@ class UnknownKey:
         """Try a synonym, then the same key elsewhere, and only then a misspelling."""
         taken = [key for key in self.fields if self._is_taken((*self.outer, key))]
         key = find_intended_key(self.name, self.fields, taken)
-        if key and not (means(self.name, key) or _suits(self.fields[key], self.value)):
-            key = key if self.rest is not None or find_closest_name(self.name, [key], 0.74) else None
-        home = min(self._iter_homes(), default=None)
-        if self.rest is None and not (key and self.owner in _CHOICES) and (mend := self._rewrite()):
+        is_synonym, suits = key and means(self.name.lower(), key), key and self._suits(self.fields[key])
+        if not (is_synonym or suits or len(self.name) > SHORT_WORD_LENGTH):
+            key = None
+        if self.rest is None and not (key and self.section in _CHOICES) and (mend := self._rewrite()):
             return mend
-        if advice := KEY_ADVICE.get((self.owner, self.name)):
+        if advice := KEY_ADVICE.get((self.section, self.name)) or self._build_ambiguity_hint():
             return Mend(advice)
-        is_synonym = (
-            key and key not in taken and means(self.name, key) and _suits(self.fields[key], self.value)
-        )
-        if home and not is_synonym and not (home.is_doubtful and (key or not self.fields)):
+        home = None if is_synonym and suits and key not in taken else min(self._iter_homes(), default=None)
+        if home and not (home.is_doubtful and (key or not self.fields)):
             return self._move(home.path)
         if key in taken:
             return Mend(lazy_format("remove it, or merge it with {}", key))
         if key:
-            return Mend(lazy_format("did you mean {}?", key), (*self.outer, key), self.value)
-        return Mend(
-            lazy_format(NAMESAKES.get(self.owner, "known: {}"), join_with_commas([*self.fields]))
-            if self.fields
-            else ""
+            other = next((each for each in self.fields if each != key and means(self.name, each)), None)
+            meant = lazy_format("{} or {}", key, other) if other and other not in taken else key
+            return Mend(lazy_format("did you mean {}?", meant), (*self.outer, key), self.value, True)
+        return Mend(self._build_keys_hint() if self.fields else "")
+
+    def _build_keys_hint(self) -> str:
+        """Return the hint for a key without a good guess, which says where to find the known ones."""
+        known = lazy_format(NAMESAKES.get(self.section, "known: {}"), join_with_commas([*self.fields]))
+        if self.section in NAMESAKES or self.here[:1] in (("",), ("behaviour",)):
+            return known  # the guide does not cover these
+        hint = lazy_format("to see how to write a map, run journeysim guide")
+        return join_messages([known, hint]) if len(self.fields) <= MAX_LISTED_NAMES else hint
+
+    def _suits(self, field: FieldInfo) -> bool:
+        """Return whether the value has the shape that a field needs, allowing for short forms and changes."""
+        models, text = {model.__name__ for _, model in iter_inner_models(field.annotation)}, self.value
+        if self.rest or (models and isinstance(self.value, dict | list)):
+            return True
+        is_short = isinstance(text, str) and (
+            "RoutingRule" in models
+            or (models & {"Distribution", "Arrivals"} and re.search(r"\d", text))
+            or (self.is_change and text.startswith(("+", "-")))
         )
+        return bool(is_short) or is_valid_for(field, self.value)
 
     def _get_written(self, loc: Loc) -> Any:
         implied = self.document.implied.get(loc)
@@ -122,19 +150,23 @@ class UnknownKey:
         # A change replaces a value, and a behaviour has all the keys of its preset.
         return self.rest is None and self.place != ("behaviour",) and self._get_written(loc) is not None
 
+    def _has_own_queue(self) -> bool:
+        """Return whether the key is in a step whose queue has its settings there, and not under a name."""
+        return self.section == "Touchpoint" and (*self.outer, "queue") in self.document.implied
+
     def _rewrite(self) -> Mend | None:
         """Return the mend for a key whose value must take another form, if it is one."""
-        if self.owner in _CHOICES and (
+        if self.section in _CHOICES and (
             nested := nest_parameters(self.siblings, find_model(self.model, self.outer))
         ):
             return Mend(lazy_format("write {}", _format_entry(self.outer[-1], nested)), self.outer, nested)
         for key, section in (("by_segment", "segments"), ("by_need", "needs")):
-            if self.owner == "Distribution" and self.name in get_entries(self.document.data, section):
+            if self.section == "Distribution" and self.name in get_entries(self.document.data, section):
                 nested = {key: self.siblings}
                 return Mend(
                     lazy_format("write {}", _format_entry(self.outer[-1], nested)), self.outer, nested
                 )
-        match self.owner, self.name, self.value:
+        match self.section, self.name, self.value:
             case _, path, _ if "." in path and "set" in self.fields:
                 return Mend(lazy_format("put changes to the map under set"))
             case "Arrivals", name, str(rate) if " per " in rate and not find_intended_key(name, self.fields):
@@ -145,8 +177,8 @@ class UnknownKey:
                 return self._replace(
                     "needs", {name: {"share": shares[name], "start": name} for name in shares}
                 )
-            case "Touchpoint", "capacity" | "count" | "servers" | "machines", int(count) if (
-                self.name == "capacity" or "queue" not in self.siblings
+            case "Touchpoint", "capacity" | "count" | "servers" | "machines" | "staff", int(count) if (
+                self.name == "capacity" or "queue" not in self.siblings or self._has_own_queue()
             ):
                 return self._explain_capacity(count)
             case "StaffGroup", "lunch" | "lunch_break" | "break" | "午休", str(times) if isinstance(
@@ -172,9 +204,35 @@ class UnknownKey:
             lazy_format("replace {} with {}", self.name, _format_entry(key, value)), (*self.outer, key), value
         )
 
+    def _build_ambiguity_hint(self) -> str:
+        """Return the hint for a term that can mean two things, which it tells apart, or an empty string."""
+        is_limit = self.name != "capacity" and means(self.name, "capacity")
+        if is_limit and (self.section == "Queue" or self._has_own_queue()):
+            length = self.value if type(self.value) is int else 10
+            limits = [("capacity", length), ("balk", {"at_length": length})]
+            if self.section == "Touchpoint":
+                limits = [("queue", {key: value}) for key, value in limits]
+            return lazy_format(
+                "if customers are turned away at this length, write {}; if they choose to leave, write {}",
+                *(_format_entry(*limit) for limit in limits),
+            )
+        is_long = isinstance(self.value, str) and _IN_DAYS.search(self.value)
+        is_wait = is_long and means(self.name, "service_time") and "without_customer" not in self.siblings
+        if self.section == "Touchpoint" and (is_wait or means(self.name, "after")):
+            hint = lazy_format(
+                "service_time is time at work, and a wait between visits belongs on the route that leads "
+                "here, as in {}",
+                _format_entry("next", {"to": self.outer[-1], "after": self.value}),
+            )
+            if any(each.default == "order" for each in self.document.implied.values()):
+                return lazy_format("{}; every step but the last then needs a next", hint)
+            return hint
+        return ""
+
     def _explain_capacity(self, count: int) -> Mend:
         group = next((name for _, name in iter_names(self.siblings.get("served_by"))), self.outer[-1])
-        kind = {} if "served_by" in self.siblings else {"kind": "machine"}
+        is_machine = self.name in ("capacity", "machines") and "served_by" not in self.siblings
+        kind = {"kind": "machine"} if is_machine else {}
         return Mend(
             lazy_format(
                 "to serve {n} at a time, write {step} here and {staff} under staff; "
@@ -187,29 +245,54 @@ class UnknownKey:
         )
 
     def _iter_homes(self) -> Iterator[_Home]:
-        """Yield each place where the key, a synonym of it, or an entry of its name can stand."""
-        here, root = (*self.place, *self.outer), with_nested({}, self.place, self.document.data)
+        """Yield each place where the key, or an entry of its name, can stand with the same owner."""
         paths = _list_scenario_paths(self.get_scenario_format()) if self.model.__name__ in _PLACES else {}
-        choice = find_model(self.model, self.outer[:-1])
-        families = get_model_fields(choice if choice and choice.__name__ in _CHOICES else None)
+        depths = [len(pattern) for pattern in paths if pattern[-1] == self.name]
+        owners = self._list_owners()
         for number, (pattern, field) in enumerate(paths.items()):
-            if families.keys() & pattern[-2:-1]:
-                continue  # another family's parameter is of no use to this one
-            if len(pattern) < 3 and self._is_entry(field, get_entries(root, *pattern)):
+            if len(pattern) < 3 and not owners and self._is_entry(field, pattern):
                 yield _Home(False, True, (1,), number, (*pattern, self.name))
-            if not means(self.name, str(pattern[-1])) or not self._is_free(
-                path := self._fill_names(pattern, root)
-            ):
+            if pattern[-1] != self.name or not (path := self._fill_names(pattern, owners)):
                 continue
-            has_parent, suits = get_nested(root, path[:-1]) is not None, _suits(field, self.value)
-            is_sure = suits and (has_parent or _can_stand_alone(paths, pattern, self.value))
-            is_plausible = suits or self.is_change or type(self.value) in map(type, field.examples or ())
-            if is_sure or (is_plausible and path[-1] == self.name):
-                shared = sum(here[:depth] == path[:depth] for depth in range(1, len(path)))
+            is_main_use = sum(depth <= len(path) for depth in depths) == 1
+            if not (self._is_free(path) and self._is_likely(path, is_main_use=is_main_use)):
+                continue
+            suits = self._suits(field)
+            if suits or self.is_change or type(self.value) in map(type, field.examples or ()):
+                shared = sum(self.here[:depth] == path[:depth] for depth in range(1, len(path)))
                 known = get_type_fields(field.annotation)
                 strangers = len(get_entries(self.value).keys() - known) if known else 0
-                remoteness = -shared, strangers, -len({*here} & {*path}), not has_parent, len(path)
-                yield _Home(not is_sure, path[-1] != self.name, remoteness, number, path)
+                remoteness = -shared, strangers, -len({*self.here} & {*path}), len(path)
+                yield _Home(not suits, False, remoteness, number, path)
+
+    def _list_owners(self) -> list[Loc]:
+        """Return the part of the file that the key describes, or nothing if it stands outside any.
+
+        A step and a queue that it has to itself count as one. A key of an option may be the path of a change.
+        """
+        owner = self.here[:-1] if self.section in _CHOICES else self.here
+        if len(_drop_document(owner)) < 2 or (self.is_change and self.rest is None):
+            return []
+        steps = get_entries(self.root, "journey", "touchpoints")
+        queues = {name: get_nested(step, ("queue",)) for name, step in steps.items()}
+        for step, queue in queues.items():
+            pair: list[Loc] = [("journey", "touchpoints", step), ("journey", "queues", str(queue))]
+            if (
+                owner in pair
+                and [*queues.values()].count(queue) == 1
+                and get_nested(self.root, pair[1]) is not None
+            ):
+                return pair
+        return [owner]
+
+    def _is_likely(self, path: Loc, *, is_main_use: bool) -> bool:
+        """Return whether a place is what the key meant, and not just another use of a common word."""
+        has_parent = get_nested(self.root, path[:-1]) is not None or (
+            path[-2] == _ANY_NAME and (self.is_change or bool(get_entries(self.root, *path[:-2])))
+        )
+        is_near = has_parent and (self.is_change or _get_document(path) == _get_document(self.here))
+        is_distinct = is_main_use and "_" in self.name
+        return is_near or is_distinct or len(_drop_document(path)) < 2 or path[-2:-1] == self.outer[-1:]
 
     def _is_free(self, path: Loc) -> bool:
         """Return whether a place in the scenario is neither beside or below the key, nor written already."""
@@ -219,38 +302,47 @@ class UnknownKey:
             is_elsewhere and (self.is_change or not self._is_taken(loc))
         )
 
-    def _is_entry(self, field: FieldInfo, entries: dict[str, Any]) -> bool:
+    def _is_entry(self, field: FieldInfo, section: Loc) -> bool:
         """Return whether the key looks like the name of an entry in a section, such as an unindented step."""
-        keys, known = {*get_entries(self.value)}, {*get_type_fields(get_entry_type(field.annotation, "*"))}
-        is_named = (
-            self.name in entries
-            if self.is_change
-            else entries and keys and self.fields and self.name not in entries
-        )
+        entries, keys = get_entries(self.root, *section), {*get_entries(self.value)}
+        known = {*get_type_fields(get_entry_type(field.annotation, "*"))}
+        is_unindented = section == (*self.here, self.key_above) and keys and self.name not in entries
+        is_named = self.name in entries if self.is_change else is_unindented
         return bool(is_named and known) and keys <= known
 
-    def _fill_names(self, pattern: Loc, root: Any) -> Loc:
-        """Replace each ``*`` in a path, preferably with a name near the key that does not have it yet."""
+    def _fill_names(self, pattern: Loc, owners: list[Loc]) -> Loc:
+        """Return a path with names for each ``*``, or nothing if the key would get another owner there.
+
+        Where the file does not tell which entry is meant, the name is left for the user to choose.
+        """
         path: Loc = ()
-        near = [*self.outer, *(name for _, name in iter_names([*self.siblings.values()]))]
         for key in pattern:
-            ranks = {
-                name: (
-                    self._is_taken((*path, name, pattern[-1])[len(self.place) :]),
-                    name == self.value,
-                    name not in near,
-                )
-                for name in get_entries(root, *path)
-            }
-            path = (*path, min(ranks, key=ranks.__getitem__, default=_ANY_NAME) if key == "*" else key)
-        return path
+            own = [each[len(path)] for each in (*owners, self.here) if _lies_within(each, path)]
+            if key not in ("*", 0):
+                name = key
+            elif own:
+                name = own[0]
+            elif key == 0 or not (self.is_change or path[: len(self.here)] == self.here):
+                return ()
+            elif path != self.here:
+                entries = get_entries(self.root, *path)
+                free = [each for each in entries if self._is_free((*path, each, *pattern[len(path) + 1 :]))]
+                name = free[0] if len(free) == 1 else _ANY_NAME
+            elif self.key_above:  # the key stands among the entries, and lacks its indentation
+                name = self.key_above
+            else:
+                return ()
+            path = (*path, name)
+        return path if not owners or any(_lies_within(path, each) for each in owners) else ()
 
     def _move(self, path: Loc) -> Mend:
         """Return the mend that moves the key to a place in the scenario."""
         change = format_loc(path[1:] if path[0] == "journey" and path[1:] else path)
-        if self.is_change and path[1:] and path[0] in ("journey", "market", "behaviour"):
+        if self.is_change and path[1:] and path[0] in _DOCUMENTS:
             rest = ("count",) if path[-2] == "staff" and isinstance(self.value, int) else self.rest or ()
             return Mend(lazy_format("did you mean {}?", ".".join(map(str, (change, *rest)))))
+        if self.is_change and not path[1:] and path[0] not in _DOCUMENTS:
+            return Mend(lazy_format("all options share this key, so write it at the top of the scenario"))
         is_in_file = (
             path[0] == "journey" and not self.place and not get_entries(self.document.data, "journey")
         )
@@ -266,7 +358,10 @@ class UnknownKey:
             )
         if path[: len(self.place)] != self.place:
             return Mend(lazy_format("move it to {} in the scenario", format_loc(path)))
-        target = shown = path[len(self.place) :]
+        return self._move_within_document(path[len(self.place) :])
+
+    def _move_within_document(self, target: Loc) -> Mend:
+        shown = target
         if (
             target[0] == "queues"
             and target[2:]
@@ -290,7 +385,9 @@ class UnknownKey:
             hint = lazy_format(
                 "{}: write {}", hint, format_inline_value(short.value | {target[-1]: self.value})
             )
-        return Mend(hint, target if isinstance(parent, dict) else (), self.value)
+        return Mend(
+            hint, target if isinstance(parent, dict) else (), self.value, isinstance(self.value, dict)
+        )
 
 
 def suggest_path(
@@ -310,7 +407,7 @@ def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any]
         [*_CHOICES[model.__name__], *model.model_fields],
     )
     for key in entries.keys() & {"distribution", "dist", "type", "kind", "model", "分布"}:
-        families = [find_closest_name(str(entries.pop(key)), model.model_fields) or ""]
+        families = [find_misspelt_name(str(entries.pop(key)), model.model_fields) or ""]
     for family in () if any(map(get_entries, entries.values())) else families:
         fields = get_model_fields(find_model(model, (family,)))
         by_place = {str(number): key.replace("cv", "sd") for number, key in enumerate(fields)}
@@ -349,20 +446,17 @@ def _list_scenario_paths(scenario: type[BaseModel]) -> dict[Loc, FieldInfo]:
     return paths | list_paths(scenario)
 
 
-def _can_stand_alone(paths: Mapping[Loc, FieldInfo], pattern: Loc, value: Any) -> bool:
-    """Return whether a key is valid in a section that the scenario does not have yet."""
-    if len(pattern) < 3 or "*" in pattern or pattern[0] == "behaviour":
-        return "*" not in pattern
-    return len(pattern) == 3 and is_valid_for(paths[pattern[:2]], {pattern[-1]: value})
+def _lies_within(path: Loc, outer: Loc) -> bool:
+    return len(path) > len(outer) and path[: len(outer)] == outer
 
 
-def _suits(field: FieldInfo, value: Any) -> bool:
-    """Return whether a value has the shape that a field needs, allowing for short forms."""
-    models = {model.__name__ for _, model in iter_inner_models(field.annotation)}
-    is_short = isinstance(value, str) and bool(
-        "RoutingRule" in models or (models & {"Distribution", "Arrivals"} and re.search(r"\d", value))
-    )
-    return is_short or (bool(models) and isinstance(value, dict | list)) or is_valid_for(field, value)
+def _get_document(path: Loc) -> Loc:
+    """Return where the map, market or behaviour stands in which a path of the scenario lies, if any."""
+    return path[:1] if path and path[0] in _DOCUMENTS else ()
+
+
+def _drop_document(path: Loc) -> Loc:
+    return path[len(_get_document(path)) :]
 
 
 def is_valid_for(field: FieldInfo, value: Any) -> bool:

@@ -6,17 +6,18 @@ import math
 import os
 import re
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
-from unicodedata import normalize
 
-from pydantic import BaseModel, ValidationError
+import yaml
+from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from journeysim.errors import (
     InputError,
     Problem,
-    find_closest_name,
+    find_misspelt_name,
     format_inline_value,
     preview_value,
     suggest_name,
@@ -35,7 +36,17 @@ from journeysim.journey.schema.mends import UnknownKey, is_valid_for, nest_param
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
+from journeysim.journey.yaml.reader import (
+    Document,
+    Loc,
+    format_loc,
+    get_entries,
+    get_nested,
+    overlaps_any,
+    read_leniently,
+    with_nested,
+)
+from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.language import gettext_noop, join_messages, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
@@ -62,6 +73,31 @@ def make_problem(
     return Problem(
         place.file, place.line, place.column, format_loc(document.trace(loc)), problem, found, hint
     )
+
+
+def make_error(
+    document: Document, loc: Loc, problem: str, found: str = "", hint: str = "", *, key: bool = False
+) -> Problem:
+    """Create a `Problem` like `make_problem`, but quote a short form in place of what it stands for."""
+    path, written = _find_written(document, loc)
+    value = parse_percentage(get_nested(document.data, loc))
+    if found == preview_value(value) and written != value:
+        found = preview_value(written)
+    error = make_problem(document, loc, problem, found, hint, key=key)
+    return replace(error, path=format_loc(document.trace(path)))
+
+
+def _find_written(document: Document, loc: Loc) -> tuple[Loc, Any]:
+    """Return the location and value in the user's short form from which the value at ``loc`` derives."""
+    path, value, is_translated = loc[:0], document.data, False
+    for key in loc:
+        if (inner := get_nested(value, (key,))) is None and is_translated:
+            continue  # a level that the translation added
+        path, value = (*path, key), inner
+        if not is_translated and path in document.implied and not document.is_default(path):
+            value, is_translated = document.implied[path].written, True
+    percentage = document.marks[loc].percentage if loc in document.marks else ""
+    return path, percentage if percentage and parse_percentage(percentage) == value else value
 
 
 def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:
@@ -136,7 +172,7 @@ class MapChecker:
         if self.invalid_locs and self.document.is_default(loc):
             return  # the default was derived from a value that has been reported
         if force or self.is_valid(*loc):
-            self.errors.append(make_problem(self.document, loc, problem, found, hint, key=key))
+            self.errors.append(make_error(self.document, loc, problem, found, hint, key=key))
 
     def warn(self, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
         """Record a warning at the key with the given location."""
@@ -188,13 +224,8 @@ class MapChecker:
                 hint = lazy_format("an outcome needs a rule of its own, as in {}", route)
                 if key:
                     hint = lazy_format("{}; give all rules but the last a probability", hint)
-            elif section == "queues" and find_closest_name(name, names, cutoff=0.8) is None:
-                # Queue names tend to be similar (most end in "line"), so a weak match is unreliable, and a
-                # new queue needs only a name.
-                closest_name = find_closest_name(name, names)
-                hint = lazy_format("add {}: {{}} under queues", name)
-                if closest_name:
-                    hint = lazy_format("did you mean {}? If not, {}", closest_name, hint)
+            elif section == "queues" and find_misspelt_name(name, names) is None:
+                hint = lazy_format("add {}: {{}} under queues", name)  # a new queue needs only a name
             self.error(loc, _UNKNOWN_NAME_MESSAGES[section], preview_value(name), hint, key=key)
 
     def check_sum_is_one(
@@ -254,7 +285,7 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
     loc = strip_union_tags(detail["loc"])
     if detail["type"] == "too_short" and len(detail["input"]) >= detail["ctx"]["min_length"]:
         return True
-    return loc in document.refused or (
+    return any(loc[: len(refused)] == refused for refused in document.refused) or (
         detail["type"] == "journey" and any(refused[:-1] == loc for refused in document.refused)
     )
 
@@ -294,12 +325,10 @@ def _convert_error_detail(
     loc = strip_union_tags(detail["loc"])
     kind, context, value = detail["type"], detail.get("ctx", {}), detail["input"]
     if loc and loc[-1] == "[key]" and get_nested(document.data, loc) is None:
-        return make_problem(
-            document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True
-        )
+        return make_error(document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True)
     if kind == "extra_forbidden":
         hint = UnknownKey(document, model, loc).find_mend().hint
-        return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
+        return make_error(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
         return _describe_missing_key(document, loc, hint)
@@ -311,7 +340,7 @@ def _convert_error_detail(
         found = f'"{value}"'
     hint = _build_value_hint(detail, document, model, loc)
     problem = describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"])))
-    return make_problem(document, loc, problem, found, hint)
+    return make_error(document, loc, problem, found, hint)
 
 
 def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
@@ -323,7 +352,7 @@ def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
     if dotted := _suggest_dotted_path(document, loc[:-1]):
         hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
     problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
-    return make_problem(document, loc[:-1], problem, hint=hint, key=True)
+    return make_error(document, loc[:-1], problem, hint=hint, key=True)
 
 
 def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], loc: Loc) -> str:
@@ -338,14 +367,12 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
         hint = lazy_format("for example {}", SHORT_EXAMPLES["arrivals"])
     if kind == "literal_error" and isinstance(value, str):
         words = re.findall(r"'([^']+)'", context["expected"])
-        closest_word = find_closest_name(normalize("NFKC", value), words) or next(
-            (word for word in words if word in value), None
-        )
+        closest_word = find_misspelt_name(value, words)
         hint = lazy_format("did you mean {}?", closest_word) if closest_word else ""
     if isinstance(value, str) and (nested := nest_parameters(value, find_model(model, loc))):
         hint = lazy_format("write {}", format_inline_value(nested))
     if kind == "dict_type" and isinstance(value, list):
-        hint = build_list_hint(value)
+        hint = build_list_hint(document, model, loc) or hint
     if loc == ("day_types",) and isinstance(value, int):  # under its former name
         hint = lazy_format("move it to {} in the scenario", "days")
     fields = [*get_model_fields(find_model(model, loc)).items()]
@@ -354,12 +381,37 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
         if is_valid_for(first, value) and not is_valid_for(first, "?"):  # any text would pass
             hint = lazy_format("write {}", format_inline_value({key: value}))
     if kind == "tuple_type" and isinstance(value, str):
-        hint = lazy_format("write [{}]", value)
+        hint = build_example_hint(model, detail["loc"])
+        with suppress(ValidationError):
+            TypeAdapter(find_type(model, loc)).validate_python(names := NAME_SEPARATOR.split(value))
+            hint = lazy_format("write [{}]", ", ".join(names))
     return hint
 
 
-def build_list_hint(items: list[Any]) -> str:
-    """Return the hint for a list in place of named entries, for an item with settings and one without."""
+def name_items(items: list[Any]) -> list[tuple[str, Any]]:
+    """Return the name and value of each item of a list, or nothing unless all have names of their own."""
+    entries: dict[str, Any] = {}
+    for item in items:
+        if key := find_name_key(item):
+            entries[item[key]] = with_nested(item, (key,), None)
+        elif isinstance(item, str):
+            entries[item] = {}
+        elif len(get_entries(item)) == 1:
+            entries |= item
+    return [*entries.items()] if len(entries) == len(items) else []
+
+
+def build_list_hint(document: Document, model: type[BaseModel], loc: Loc) -> str:
+    """Return the hint for a list in place of named entries, or an empty string if it gives no names."""
+    items = get_nested(document.data, loc) or []
+    entries, has_bare_names = dict(name_items(items)), any(isinstance(item, str) for item in items)
+    if not entries or (has_bare_names and not find_model(model, (*loc, "*"))):
+        return ""
+    if has_bare_names or document.where((*loc, 0)).line == document.where_key(loc).line:  # no dashes
+        line = yaml.safe_dump(
+            entries, default_flow_style=True, allow_unicode=True, sort_keys=False, width=10**6
+        )
+        return lazy_format("write {}", line.strip())
     names: dict[str, Any] = {}
     for item in items:
         if key := find_name_key(item):
@@ -443,9 +495,9 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
         if field_info.examples
     }
     if loc[-1] in examples:
-        return lazy_format("for example {}: {}", loc[-1], preview_value(examples[str(loc[-1])]))
+        return lazy_format("for example {}: {}", loc[-1], format_inline_value(examples[str(loc[-1])]))
     fields = list(get_model_fields(find_model(model, loc)).items())
     needed = [item for item in fields if item[1].is_required()] or fields[:1]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
-        return lazy_format("for example {}", f"{{{needed[0][0]}: {preview_value(needed[0][1].examples[0])}}}")
+        return lazy_format("for example {}", format_inline_value({needed[0][0]: needed[0][1].examples[0]}))
     return ""

@@ -57,9 +57,10 @@ class MapRewriter:
 
     def _wrap(self, loc: Loc, key: str | int) -> None:
         """Move a value into a new mapping under ``key``, or into a new list."""
-        value = self._get(*loc)
+        value, document = self._get(*loc), self.document
         self._marks |= {
-            (*loc, key, *at): mark._replace(written=()) for at, mark in self.document.part(loc).marks.items()
+            (*loc, key, *at): mark._replace(written=(), origin=document.trace((*loc, *at)))
+            for at, mark in document.part(loc).marks.items()
         }
         self._put(loc, {key: value} if isinstance(key, str) else [value])
 

@@ -14,7 +14,7 @@ from journeysim.journey.yaml.scalars import PERCENT, parse_percentage
 
 def expand_percentages(document: Document, model: type[BaseModel]) -> Document:
     """Return a document in which each share that is written like ``80%`` is a number."""
-    expanded = []
+    expanded: dict[Loc, str] = {}
 
     def expand(data: Any, loc: Loc) -> Any:
         if isinstance(data, dict):
@@ -23,11 +23,16 @@ def expand_percentages(document: Document, model: type[BaseModel]) -> Document:
             return [expand(value, (*loc, number)) for number, value in enumerate(data)]
         if (share := parse_percentage(data)) is data or not _takes_percentage(find_type(model, loc)):
             return data
-        expanded.append(loc)
+        expanded[loc] = data
         return share
 
     data = expand(document.data, ())
-    return replace(document, data=data) if expanded else document
+    marks = {
+        loc: document.marks[loc]._replace(percentage=text)
+        for loc, text in expanded.items()
+        if loc in document.marks
+    }
+    return replace(document, data=data, marks={**document.marks, **marks}) if expanded else document
 
 
 def _takes_percentage(annotation: Any) -> bool:

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, Field, Strict
 
-from journeysim.errors import Problem, find_closest_name
+from journeysim.errors import Problem, find_misspelt_name
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import (
@@ -187,7 +187,7 @@ def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[
         place = document.where_key(loc)
         if name not in known and place.file == document.where(("labels",)).file:
             unlabelled = known.keys() - get_nested(document.data, loc[:-1]).keys()
-            close = find_closest_name(name, [each for each in known if each in unlabelled])
+            close = find_misspelt_name(name, [each for each in known if each in unlabelled])
             hint = (
                 lazy_format("use the name as it is written elsewhere in the file, or remove the label")
                 if close is None

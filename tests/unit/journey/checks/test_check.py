@@ -76,7 +76,7 @@ REFUSED = {
     "start is leave": ("vip: 0.6}, start: welcome", "vip: 0.6}, start: leave", "needs.advice.start: unknown touchpoint, found leave"),
     "queue": ("queue: vip_line", "queue: vip_lin", "touchpoints.vip_counter.queue: unknown queue, found vip_lin, hint: did you mean vip_line?"),
     "touchpoint for its queue": ("queue: vip_line", "queue: adviser", "touchpoints.vip_counter.queue: unknown queue, found adviser, hint: did you mean adviser_line?"),
-    "new queue": ("queue: vip_line", "queue: machine_line", "touchpoints.vip_counter.queue: unknown queue, found machine_line, hint: did you mean counter_line? If not, add machine_line: {} under queues"),
+    "new queue": ("queue: vip_line", "queue: machine_line", "touchpoints.vip_counter.queue: unknown queue, found machine_line, hint: add machine_line: {} under queues"),
     "list without brackets": ("serves: [vip_line, counter_line]", "serves: vip_line, counter_line", "staff.tellers.serves: unknown queue, found vip_line, counter_line, hint: write [vip_line, counter_line]"),
     "unknown destination": ("if_failed: counter", "if_failed: conter", "touchpoints.kiosk.if_failed: unknown touchpoint, found conter, hint: did you mean counter?"),
     "rule": ("{to: adviser,", "{to: advisor,", "touchpoints.counter.next[1].to: unknown touchpoint, found advisor, hint: did you mean adviser?"),

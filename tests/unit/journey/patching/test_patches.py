@@ -312,7 +312,7 @@ def test_errors_point_at_patching_file(city: Journey) -> None:
     with pytest.raises(InputError) as caught:
         build_journey(apply_patches(city.document, read_patches(scenario, ("options", "Worse"))))
     assert str(caught.value).startswith(
-        "scenario.yaml:10:13: touchpoints.counter.next[1].to: unknown touchpoint"
+        "scenario.yaml:10:13: touchpoints.counter.next.adviser.to: unknown touchpoint"
     )
 
 

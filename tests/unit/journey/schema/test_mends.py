@@ -78,9 +78,13 @@ def test_following_the_hint_for_a_misplaced_key_mends_the_map(place):
             continue
         hints = [each.hint for each in list_problems(with_nested(data, (*wrong, key), value))]
         if move := re.fullmatch(r"move it to (\S+)", " ".join(hints)):
-            hints = list_problems(with_nested(data, tuple(move[1].split(".")), value))
+            hints = list_problems(
+                with_nested(data, tuple(move[1].replace("NAME", "".join(place[1:])).split(".")), value)
+            )
         elif len(hints) == 1 and hints[0].startswith("remove it, as"):
             hints = list_problems(data)
+        elif "journeysim guide" in " ".join(hints) and (wrong[1:] or (wrong and place)):
+            continue  # the key would get another owner; see test_true_hints.py
         left[*wrong, key] = hints
     assert left
     assert {loc: hints for loc, hints in left.items() if hints} == {}
@@ -115,7 +119,7 @@ def test_following_the_hint_for_a_misplaced_key_mends_the_map(place):
         (
             "{A: {}, B: {touchpoints.counter.cost: 3}}",
             "[{name: A}, {name: B, patience: 3 min}]",
-            "with A: {}",
+            "write {A: {}, B: {patience: 3 min}}",
         ),
         ("900", "900, years: 3", "months: 36"),
         ("900", "900, discount_rate: 4%", "behaviour.money.discount_rate: 4%"),

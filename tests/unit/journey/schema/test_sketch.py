@@ -263,8 +263,8 @@ def test_daily_arrivals_are_spread_over_the_opening_hours(rate, hours, per_hour)
 
 def test_a_step_needs_nothing_after_its_colon():
     assert parse_journey(SHORT.replace("ticket: {}", "ticket:")).to_dict() == parse_journey(SHORT).to_dict()
-    (error,) = find_errors(SHORT.replace("ticket: {}", "ticket:\n  served_by: clerks"))
-    assert (error.line, error.path) == (6, "touchpoints.served_by")
+    error = find_errors(SHORT.replace("ticket: {}", "ticket:\n  served_by: clerks"))[-1]
+    assert (error.line, error.hint) == (6, "move it to touchpoints.ticket.served_by")
 
 
 @pytest.mark.parametrize("span", ["6-10 min", "6 to 10 minutes", "6~10分钟"])
