@@ -21,6 +21,7 @@ pytestmark = pytest.mark.slow
 
 SHARED = """
     arrivals.appointments arrivals.counts arrivals.from_log arrivals.day_factor arrivals.visit_frequency
+    arrivals.per_day needs.*.patience touchpoints.*.outcome
     country day_types recorded working_time_rules assumed limitations measured observed_satisfaction
     validation_status margin_per_year patience touchpoints.*.patience needs.*.importance
     segments.*.day_factor segments.*.talkativeness staff.*.absent staff.*.count staff.*.people staff.*.shifts

@@ -273,13 +273,13 @@ PREREQUISITES = (
     ),
     # Patience.
     Prerequisite(
-        "patience segments.*.patience segments.*.acceptable_wait",
+        "patience needs.*.patience segments.*.patience segments.*.acceptable_wait",
         lambda journey, _: bool(_list_waits(journey)),
         gettext_noop("{key} only applies to customers who wait in person, and nobody does"),
         gettext_noop("for a wait between contacts, set it on the rule under next that starts the wait"),
     ),
     Prerequisite(
-        "patience segments.*.patience",
+        "patience needs.*.patience segments.*.patience",
         lambda journey, _: any(
             queue.patience_form is None for queue in _list_queues(journey, *journey.touchpoints.values())
         ),
@@ -287,12 +287,19 @@ PREREQUISITES = (
         gettext_noop("change or remove the patience of the steps or their queues"),
     ),
     Prerequisite(
-        "patience margin_per_year",
+        "patience needs.*.patience margin_per_year",
         lambda journey, loc: any(
-            journey.is_default("segments", name, str(loc[0])) for name in journey.segments
+            journey.is_default("segments", name, str(loc[-1])) for name in journey.segments
         ),
         gettext_noop("{key} is overridden, because every segment has its own"),
         gettext_noop("change or remove the value under segments"),
+        is_value_irrelevant=False,
+    ),
+    Prerequisite(
+        "patience",
+        lambda journey, _: any(need.patience is None for need in journey.needs.values()),
+        gettext_noop("{key} is overridden, because every need has its own"),
+        gettext_noop("change or remove the value under needs"),
         is_value_irrelevant=False,
     ),
     # Scoring.

@@ -19,7 +19,7 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.journey.schema.sketch import DEFAULT_CV
+from journeysim.journey.schema.sketch import DAILY_ARRIVALS, DEFAULT_CV, HOURLY_ARRIVALS
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.reader import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import is_time_like
@@ -100,7 +100,7 @@ class Replacement:
         return try_to_build(self.before)
 
     def _compare(self, loc: Loc, old: Any, new: Any) -> None:
-        if old == new:
+        if old == new or loc == DAILY_ARRIVALS:  # which is compared as its hourly rate
             return
         key = loc[-1] if loc else ""
         if new is None or _is_filled_in(self.after, loc, new):
@@ -254,9 +254,13 @@ class Replacement:
             self._compare((*loc, shared[0]), old[shared[0]], new[shared[0]])
         elif loss := self._find_lost_shape(loc, loc, old, new):
             self.losses.append(loss)
-            self.lines[(*loc, "mean")] = new if isinstance(new, str) else self.after.implied[loc].written
+            self.lines[(*loc, "mean")] = self._get_written_mean(loc, new)
         else:
             self._keep(loc, new)
+
+    def _get_written_mean(self, loc: Loc, new: Any) -> Any:
+        written = self.after.implied[loc].written if loc in self.after.implied else new
+        return get_entries(written).get("mean", written)
 
     def _find_lost_shape(self, loc: Loc, path: Loc, old: Any, new: Any) -> Loss | None:
         """Return the loss of a distribution that a plain duration replaces with one of another shape."""
@@ -293,8 +297,7 @@ class Replacement:
                     at = (*loc, number, key)
                     if loss := self._find_lost_shape(at, (*path, key), earlier.get(key), route[key]):
                         self.losses.append(loss)
-                        short = self.after.implied.get(at)
-                        means[(*path, key, "mean")] = short.written if short else route[key]
+                        means[(*path, key, "mean")] = self._get_written_mean(at, route[key])
                         lost[key] = earlier[key]
                 restored.append(route | lost)
         if restored != [route for rule in old for route in _split_shares(rule)]:
@@ -304,7 +307,7 @@ class Replacement:
 
 def _is_filled_in(document: Document, loc: Loc, value: Any) -> bool:
     """Return whether a value consists wholly of what the completion of a short map has assumed."""
-    if not document.is_default(loc):
+    if not document.is_default(loc) or loc == HOURLY_ARRIVALS:
         return False
     if isinstance(value, dict) and not document.implied[loc].value:
         return all(_is_filled_in(document, (*loc, key), each) for key, each in value.items())

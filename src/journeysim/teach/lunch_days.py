@@ -45,6 +45,7 @@ MAX_PLAYERS = 60
 _AUDIENCE_SIZES = np.arange(8, MAX_PLAYERS + 1)
 """The audience sizes for which the game's days are selected."""
 _REPLACED_ARRIVAL_KEYS = (
+    "per_day",
     "counts",
     "from_log",
     "volume_factor",

@@ -18,6 +18,7 @@ from journeysim.journey.checks.withdrawals import compute_survival, get_delay
 from journeysim.journey.checks.workload import ArrivalSource, find_overloads, list_arrival_sources
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.sketch import ENDLESS_PATIENCE_DAYS
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule
 from journeysim.language import _, translate_lazy, translate_name, translate_plural
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, format_duration
@@ -246,6 +247,7 @@ def _describe_delay(rule: RoutingRule, kinds: _Kinds) -> str:
 def describe_patience(journey: Journey) -> Iterator[Line]:
     """Yield how soon customers give up, once for all segments and steps with the same patience."""
     owners = defaultdict[str, dict[str, None]](dict)
+    has_own_needs = any(need.patience for need in journey.needs.values())
     for name, steps in _count_steps(journey).items():
         point, kinds = journey.touchpoints[name], _list_kinds(journey, steps)
         for line in () if point.without_customer else journey.lines_of(point):
@@ -254,16 +256,22 @@ def describe_patience(journey: Journey) -> Iterator[Line]:
                 owners[_describe_giving_up(queue.patience, kinds)][name] = None
                 continue
             for segment in dict(kinds):
-                text = _describe_giving_up(
-                    journey.segments[segment].patience, [*product([segment], journey.needs)]
-                )
+                patience = journey.segments[segment].patience
+                if has_own_needs and journey.is_default("segments", segment, "patience"):
+                    for need in (need for each, need in kinds if each == segment):
+                        owners[_describe_giving_up(patience, [(segment, need)])][need] = None
+                    continue
+                text = _describe_giving_up(patience, [*product([segment], journey.needs)])
                 owners[text][segment if len(journey.segments) > 1 else name] = None
     for text, names in owners.items():
         yield Line(join_clauses(list_briefly(names), [text]) if len(owners) > 1 else text)
 
 
 def _describe_giving_up(patience: Distribution | None, kinds: _Kinds) -> str:
-    if patience is None:
+    if (
+        patience is None
+        or min(patience.mean_min(*kind) for kind in kinds) >= ENDLESS_PATIENCE_DAYS * MINUTES_PER_DAY
+    ):
         return _("nobody abandons a queue")
     soon_min = 5.0 if min(patience.mean_min(*kind) for kind in kinds) > 5 else 1.0
     shares = sorted(1 - compute_survival(patience.resolve(*kind), np.array([soon_min]))[0] for kind in kinds)

@@ -524,16 +524,16 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
         )
 
 
-_SPAN_PATTERN = r"\d{2}:\d{2}\s*-\s*\d{2}:\d{2}"
+SPAN_PATTERN = r"\d{2}:\d{2}\s*-\s*\d{2}:\d{2}"
 
 TimeSpan = Annotated[
-    Span, BeforeValidator(parse_span), WithJsonSchema({"type": "string", "pattern": f"^{_SPAN_PATTERN}$"})
+    Span, BeforeValidator(parse_span), WithJsonSchema({"type": "string", "pattern": f"^{SPAN_PATTERN}$"})
 ]
 """A time range, written as HH:MM-HH:MM."""
 
 _SPANS_SCHEMA = {
     "type": "string",
-    "pattern": f"^({'|'.join(_CLOSED_WORDS)}|{_SPAN_PATTERN}(\\s*,\\s*{_SPAN_PATTERN})*)$",
+    "pattern": f"^({'|'.join(_CLOSED_WORDS)}|{SPAN_PATTERN}(\\s*,\\s*{SPAN_PATTERN})*)$",
 }
 Spans = Annotated[tuple[Span, ...], BeforeValidator(parse_spans), WithJsonSchema(_SPANS_SCHEMA)]
 """One day's opening hours as text, such as ``09:00-12:30, 14:00-16:30`` or ``closed``."""

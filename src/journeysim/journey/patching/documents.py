@@ -25,7 +25,7 @@ from journeysim.journey.schema.field_types import (
 )
 from journeysim.journey.schema.mends import suggest_path
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import is_time_range, translate_path
+from journeysim.journey.schema.other_forms import ARRIVAL_RATE, is_time_range, translate_path
 from journeysim.journey.schema.patches import (
     ADD_DURATION,
     REMOVE,
@@ -37,7 +37,7 @@ from journeysim.journey.schema.patches import (
 )
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.short_forms import expand_percentages
-from journeysim.journey.schema.sketch import complete_map, extend_map
+from journeysim.journey.schema.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, complete_map, extend_map
 from journeysim.journey.schema.touchpoints import Queue
 from journeysim.journey.schema.wording import drop_outdated_labels
 from journeysim.journey.yaml.key_names import to_former_path
@@ -124,7 +124,9 @@ class _Patcher:
             parts = split_path(patch.path)
             value = patch.value if patch.value is REMOVE else to_plain_data(patch.value)
             if self._model is Journey:
+                self._choose_arrival_key(tuple(parts[:2]), value)
                 parts = translate_path(self.data, parts, value)
+                self._drop_other_arrival_key(tuple(parts[:2]))
                 if value is not REMOVE:
                     resize = self._resize_by_mean if parts[-1] == "mean" else self._resize_whole
                     parts, value = resize(parts, value)
@@ -151,6 +153,19 @@ class _Patcher:
         self, place: FilePosition, path: str, problem: str, found: str = "", hint: str = ""
     ) -> None:
         self.problems.append(Problem(place.file, place.line, place.column, path, problem, found, hint))
+
+    def _choose_arrival_key(self, loc: Loc, value: Any) -> None:
+        """Let a change to ``per_day`` find the number in a text such as ``180 per day``."""
+        text = self.implied.get(("arrivals",))
+        if loc == DAILY_ARRIVALS and text and text.default == "even" and _parse_factor(value) is None:
+            self.data["arrivals"]["per_day"] = float(re.sub(ARRIVAL_RATE, r"\1\2", text.written))
+
+    def _drop_other_arrival_key(self, loc: Loc) -> None:
+        """Let ``per_day`` and ``per_hour`` replace each other."""
+        if loc in (DAILY_ARRIVALS, HOURLY_ARRIVALS):
+            get_entries(self.data, "arrivals").pop("per_hour" if loc == DAILY_ARRIVALS else "per_day", None)
+            if loc == DAILY_ARRIVALS or self.document.is_default(HOURLY_ARRIVALS):
+                self.implied.pop(HOURLY_ARRIVALS, None)
 
     def _locate(self, parts: Sequence[str]) -> Loc:
         """Return the location of a path, with the index of each rule that it names."""
@@ -195,7 +210,7 @@ class _Patcher:
 
     def _resize(self, loc: Loc, change: Any) -> dict[str, Any] | None:
         """Return the distribution at a location with its mean changed, or None if there is none."""
-        is_distribution = find_model(Journey, loc) is Distribution
+        is_distribution = find_model(Journey, loc) in (Distribution, LatenessDistribution)
         if not is_distribution or (old := WrittenDistribution.read(self.document, loc)) is None:
             return None
         if (factor := _parse_factor(change)) is not None:
@@ -353,18 +368,22 @@ class _Patcher:
         self.refused = {old for old in self.refused if old[: len(loc)] != loc}
         self.implied = {old: each for old, each in self.implied.items() if old[: len(loc)] != loc}
         self.marks = {old: mark for old, mark in self.marks.items() if old[: len(loc)] != loc}
+        written = tuple(split_path(patch.spell())) if patch.source is not None else ()
+        origin = written if [*loc] != patch.parts else ()  # the path led to another place than it names
         if patch.source is not None:
             self.marks |= {
-                (*loc, *inner): mark._replace(value=patch.place or mark.value, origin=())
+                (*loc, *inner): mark._replace(
+                    value=patch.place or mark.value, origin=(*origin, *inner) if origin else ()
+                )
                 for inner, mark in patch.source.part(patch.loc).marks.items()
             }
-        written = patch.spell()
-        is_renamed = patch.path != to_former_path(patch.path, self._section) and patch.source is not None
+        is_renamed = patch.path != to_former_path(patch.path, self._section) and len(written) == len(loc)
         self.marks[loc] = NodePosition(
             patch.value_place,
             None if isinstance(loc[-1], int) else patch.path_place,
-            tuple(split_path(written)) if is_renamed else spelt.written,
+            written if is_renamed else spelt.written,
             str(patch.source.spell(patch.loc)[-1]) if patch.source and "set" in patch.loc[-2:-1] else "",
+            origin,
         )
 
 
@@ -538,7 +557,7 @@ def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str
 def _can_differ_by_day(loc: Loc) -> bool:
     """Return whether a journey map setting may have different values on different days."""
     is_ticket_limit = len(loc) == 3 and loc[0] == "queues" and loc[2] in Queue.list_keys("by_day")
-    return loc in (("hours",), ("arrivals", "per_hour")) or _is_staff_count(loc) or is_ticket_limit
+    return loc in (("hours",), DAILY_ARRIVALS, HOURLY_ARRIVALS) or _is_staff_count(loc) or is_ticket_limit
 
 
 def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:

@@ -76,7 +76,7 @@ def _is_replayable(patch: Patch) -> bool:
         case "arrivals":
             return len(inner) == 1 and inner[0] in Arrivals.list_keys("scale")
         case "segments":
-            return len(inner) > 1 and inner[1] != "share"
+            return len(inner) > 1 and inner[1] not in ("share", "day_factor")
         case "needs":
             return len(inner) > 1 or (len(inner) == 1 and patch.value is not REMOVE)
         case "staff":

@@ -13,7 +13,7 @@ import numpy as np
 from pydantic import Field, PrivateAttr
 
 from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, StepFunction, get_value_for_date
-from journeysim.journey.schema.distributions import Distribution, DistributionBase, Lateness
+from journeysim.journey.schema.distributions import Distribution, Lateness
 from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     NO_WORDS,
@@ -282,11 +282,13 @@ class Appointments(StrictModel):
         return self.no_show if self.taken == 1 else 1 - self.taken * (1 - self.no_show)
 
 
-class LatenessDistribution(DistributionBase):
+class LatenessDistribution(Distribution):
     """The distribution of how late customers arrive for their appointments."""
 
-    normal: Lateness = Field(
-        description="Normal distribution without truncation.", examples=[{"mean": "-2 min", "sd": "5 min"}]
+    normal: Lateness | None = Field(  # type: ignore[assignment]  # only lateness can be negative
+        None,
+        description="Normal distribution without truncation.",
+        examples=[{"mean": "-2 min", "sd": "5 min"}],
     )
 
 
@@ -325,6 +327,15 @@ PerHour = Annotated[
     ),
 ]
 DayFactors = dict[DayKey, NonNegative]
+PerDay = Annotated[
+    Annotated[NonNegative, union_tag("number")]
+    | Annotated[dict[DayKey, NonNegative], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape(
+        "either one number or a number for each day is required",
+        "for example {mon-fri: 180, sat: 60}",
+        words=NO_WORDS,
+    ),
+]
 
 
 class CountsFile(StrictModel):
@@ -356,6 +367,12 @@ class Arrivals(StrictModel):
         description="Arrivals per hour, over all segments. Rates outside opening hours say who would come "
         "if the branch were open.",
         examples=[40, {"09:00": 24, "12:00": 55, "14:00": 30}, {"mon-fri": {"09:00": 24}, "sat": 12}],
+    )
+    per_day: Annotated[PerDay | None, Key("by_day", label=gettext_noop("arrivals per day"))] = Field(
+        None,
+        description="Arrivals on an open day, spread evenly over its hours, instead of `per_hour`. An option "
+        "that changes only the hours keeps the hourly rate.",
+        examples=[180, {"mon-fri": 180, "sat": 60}],
     )
     counts: Annotated[CountsFile | None, Key("file")] = Field(
         None,

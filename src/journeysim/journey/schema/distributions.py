@@ -379,37 +379,6 @@ _PREFERRED_FAMILIES = ("constant", "exponential", "lognormal")
 """
 
 
-class DistributionBase(StrictModel):
-    """Base class for probability distributions written in YAML as ``name: parameters``."""
-
-    @model_validator(mode="before")
-    @classmethod
-    def _require_family(cls, value: Any) -> Any:
-        """Reject a value that does not name its type of distribution, such as a bare number.
-
-        The error's hint shows the correct form.
-        """
-        if isinstance(value, BaseModel) or value == {}:
-            return value
-        if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
-            return value
-        parameters = value if isinstance(value, dict) else normalise_duration(value)
-        if not isinstance(value, dict) and parameters != value:
-            parse_duration(value)  # reports the missing unit or the decimal comma
-        for family in (*_PREFERRED_FAMILIES, *cls.model_fields):
-            with suppress(ValidationError):
-                cls.model_validate({family: parameters})
-                raise make_value_error(
-                    "a distribution is required",
-                    lazy_format("write {}", format_inline_value({family: parameters})),
-                )
-        family = "exponential" if "exponential" in cls.model_fields else "normal"
-        example = {family: (cls.model_fields[family].examples or [""])[0]}
-        raise make_value_error(
-            "a distribution is required", lazy_format("for example {}", format_inline_value(example))
-        )
-
-
 class MixtureComponent(StrictModel):
     """One component of a mixture distribution."""
 
@@ -420,7 +389,7 @@ class MixtureComponent(StrictModel):
     of: Distribution = Field(description="Distribution of this component.", examples=[{"constant": "4 min"}])
 
 
-class Distribution(DistributionBase):
+class Distribution(StrictModel):
     """A distribution says how a duration varies at random, optionally by request type or customer segment."""
 
     constant: Duration | None = Field(None, description="A fixed duration.", examples=["5 min"])
@@ -490,6 +459,32 @@ class Distribution(DistributionBase):
         description="A distribution for each segment. `other` covers the unlisted ones.",
         examples=[{"vip": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
+
+    @model_validator(mode="before")
+    @classmethod
+    def _require_family(cls, value: Any) -> Any:
+        """Reject a value that does not name its type of distribution, such as a bare number.
+
+        The error's hint shows the correct form.
+        """
+        if isinstance(value, BaseModel) or value == {}:
+            return value
+        if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
+            return value
+        parameters = value if isinstance(value, dict) else normalise_duration(value)
+        if not isinstance(value, dict) and parameters != value:
+            parse_duration(value)  # reports the missing unit or the decimal comma
+        for family in (*_PREFERRED_FAMILIES, *cls.model_fields):
+            with suppress(ValidationError):
+                cls.model_validate({family: parameters})
+                raise make_value_error(
+                    "a distribution is required",
+                    lazy_format("write {}", format_inline_value({family: parameters})),
+                )
+        example = {"exponential": (cls.model_fields["exponential"].examples or [""])[0]}
+        raise make_value_error(
+            "a distribution is required", lazy_format("for example {}", format_inline_value(example))
+        )
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         families = [name for name in type(self).model_fields if getattr(self, name) is not None]

@@ -17,10 +17,11 @@ from pydantic import BaseModel
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core import core_schema
 
+from journeysim.journey.calendar.days import SPAN_PATTERN
 from journeysim.journey.schema.distributions import DISTRIBUTION_FAMILIES
 from journeysim.journey.schema.key_hints import is_change_path
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import ARRIVAL_RATE
+from journeysim.journey.schema.other_forms import ARRIVAL_RATE, DAILY, UNNAMED_FAMILIES
 from journeysim.journey.schema.sketch import DURATION_RANGE
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.scalars import DURATION_PATTERN
@@ -55,10 +56,11 @@ _KEYWORD_REPLACEMENTS = {
 }
 
 
+_DURATION_OR_RANGE = f"{DURATION_PATTERN}|{DURATION_RANGE}"
 _SHORT_TEXTS = {
     "Arrivals": ARRIVAL_RATE,
-    "Distribution": f"{DURATION_PATTERN}|{DURATION_RANGE}",
-    "LatenessDistribution": DURATION_PATTERN,
+    "Distribution": _DURATION_OR_RANGE,
+    "LatenessDistribution": _DURATION_OR_RANGE,
     "RoutingRule": ".",
     "Touchpoint": ".",
 }
@@ -75,7 +77,7 @@ def to_json_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
     """
     schema = _clean_schema(model.model_json_schema(schema_generator=_SchemaGenerator))
     _allow_short_maps(schema)
-    _allow_other_forms(schema.get("$defs", {}))
+    _allow_other_forms(schema)
     return {"$schema": GenerateJsonSchema.schema_dialect, "title": title, **schema}
 
 
@@ -99,8 +101,9 @@ def _allow_short_maps(schema: dict[str, Any]) -> None:
     rules["anyOf"] = [{"type": rules.pop("type"), "items": {"anyOf": forms}}, *forms]
 
 
-def _allow_other_forms(kinds: dict[str, Any]) -> None:
+def _allow_other_forms(schema: dict[str, Any]) -> None:
     """Make a schema's definitions accept what `other_forms` translates."""
+    kinds = schema.get("$defs", {})
     paths = "|".join(filter(is_change_path, get_model_fields(Journey)))
     for kind in kinds.keys() & {"OptionFile", "VariantFile"}:
         kinds[kind]["patternProperties"] = {rf"\.|^({paths})$": {}}
@@ -112,25 +115,45 @@ def _allow_other_forms(kinds: dict[str, Any]) -> None:
     ):
         keys.update({"sd": kinds["Normal"]["properties"]["sd"]} if "cv" in keys else {})
         parameters |= keys
+    parameters["value"] = parameters["low"]  # of a constant
+    forms = [{"propertyNames": {"not": {"enum": [*parameters]}}}, {"required": ["distribution"]}]
+    forms += [
+        {"required": [*keys], "propertyNames": {"enum": [*keys]}} for keys in (("mean",), *UNNAMED_FAMILIES)
+    ]
     for kind in ("Distribution", "LatenessDistribution"):  # as patterns, which editors do not offer
         kinds[kind]["patternProperties"] = {f"^{key}$": form for key, form in parameters.items()}
-        kinds[kind].pop("required", None)
+        kinds[kind] |= {"if": {"anyOf": forms}, "else": False}
     queue = kinds["Touchpoint"]["properties"]["queue"]
     queue["anyOf"] = [{"type": queue.pop("type")}, {"$ref": "#/$defs/Queue"}]
-    rate = {"type": ["number", "string"], "minimum": 0, "pattern": ARRIVAL_RATE}
+    rate = {"type": ["number", "string"], "minimum": 0, "pattern": f"^(?!.*({DAILY.pattern})){ARRIVAL_RATE}"}
     by_range = {"type": "object", "propertyNames": {"pattern": r"^\d\d:\d\d"}, "additionalProperties": rate}
-    kinds["Arrivals"]["additionalProperties"] = {"anyOf": [rate | {"type": "string"}, by_range]}
+    with_unit = {"anyOf": [rate | {"type": "string"}, {"const": 0}]}
+    by_range_with_unit = by_range | {"additionalProperties": with_unit}
+    kinds["Arrivals"]["additionalProperties"] = {"anyOf": [with_unit, by_range_with_unit]}
     by_day = {
         "type": "object",
         "propertyNames": {"pattern": "^[^:]*$"},
         "additionalProperties": {"anyOf": [rate, by_range]},
     }
-    kinds["Arrivals"]["properties"]["per_hour"]["anyOf"] += [by_range, by_day]
+    kinds["Arrivals"]["properties"]["per_hour"]["anyOf"] += [rate, by_range, by_day]
+    periods = {"type": "array", "minItems": 1, "items": {"type": "string", "pattern": f"^{SPAN_PATTERN}$"}}
+    for owner in (kinds.get("Journey", schema), kinds["Channel"]):
+        owner["properties"]["hours"]["anyOf"].append(periods)
+    kinds["Hours"]["additionalProperties"]["anyOf"].append(periods)
 
 
 def build_journey_schema() -> dict[str, Any]:
     """Return the JSON Schema (draft 2020-12) of journey maps, as saved in ``schemas/journey.json``."""
     return to_json_schema(Journey, "journeysim journey map")
+
+
+def describe_inline_map(schema: dict[str, Any]) -> dict[str, Any]:
+    """Return a file's schema in which the key ``journey`` is a file name or a map, with all of its keys."""
+    journey = build_journey_schema()
+    kinds = {"Journey": {key: part for key, part in journey.items() if key[0] != "$" and key != "title"}}
+    forms = {"anyOf": [{"type": "string"}, {"$ref": "#/$defs/Journey"}]}
+    properties = schema["properties"] | {"journey": schema["properties"]["journey"] | forms}
+    return schema | {"$defs": schema["$defs"] | journey["$defs"] | kinds, "properties": properties}
 
 
 def _clean_schema(node: Any, *, names: bool = False) -> Any:

@@ -2,6 +2,8 @@
 
 =========================================  =================================================
 ``{mean: 6 min, sd: 3 min}``               ``{gamma: {mean: 6 min, cv: 0.5}}``
+``{low: 2 min, high: 6 min}``              ``{uniform: {low: 2 min, high: 6 min}}``
+``hours: [09:00-12:00, 13:00-17:00]``      ``hours: 09:00-12:00, 13:00-17:00``
 ``{distribution: erlang, mean: …, k: 2}``  ``{erlang: {mean: …, k: 2}}``
 ``arrivals: {09:00-12:00: 15 per hour}``   ``arrivals: {per_hour: {09:00: 15, 12:00: 0}}``
 ``queue: {capacity: 10}`` in a step        an entry of the step's name under ``queues``
@@ -66,6 +68,13 @@ ARRIVAL_RATE = (
 DAILY = re.compile("day$|天")
 OWN_QUEUE = "own queue"
 """The kind of `Implied` value that replaces a mapping under a step's ``queue``."""
+UNNAMED_FAMILIES = {
+    ("mean", "sd"): "gamma",
+    ("mean", "cv"): "gamma",
+    ("low", "high"): "uniform",
+    ("low", "mode", "high"): "triangular",
+}
+"""The family that each set of parameters stands for if none is named."""
 _SECTIONS = ("staff", "touchpoints", "queues", "segments", "needs")
 _STAND_IN = "?"
 """Takes the place of a number that could not be translated, so that validation fails there."""
@@ -79,7 +88,9 @@ class FormTranslator(MapRewriter):
         for name, step in self._list_entries("touchpoints"):
             if isinstance(step.get("queue"), dict):
                 self._define_queue(name)
-        for loc in [*_find_mappings(self._data, "distribution", "sd")]:
+        for owner in ((), *(("channels", name) for name, _ in self._list_entries("channels"))):
+            self._join_hours((*owner, "hours"))
+        for loc in [*_find_mappings(self._data, "distribution", "mean", "low")]:
             self._name_family(loc)
         for loc in [*_find_mappings(self._data, "sd")]:
             self._convert_sd(loc)
@@ -105,6 +116,18 @@ class FormTranslator(MapRewriter):
         found = make_problem(self.document, loc, problem, preview_value(self._get(*loc)), hint)
         self._original = replace(self._original, unspaced={**self._original.unspaced, at: (found,)})
 
+    def _reject(self, loc: Loc, problem: str, hint: str) -> None:
+        """Make validation report a problem with the value at ``loc``."""
+        self._refuse(loc, loc, problem, hint)
+        self._put(loc, _STAND_IN)
+
+    def _join_hours(self, loc: Loc) -> None:
+        """Turn each list of opening periods, for every day or by day, into one text."""
+        for at in (loc, *((*loc, days) for days in get_entries(self._data, *loc))):
+            periods = self._get(*at)
+            if periods and isinstance(periods, list) and all(isinstance(each, str) for each in periods):
+                self._put(at, ", ".join(periods))
+
     def _define_queue(self, step: str) -> None:
         source, target = ("touchpoints", step, "queue"), ("queues", step)
         if self.document.is_default(target):  # left by a step that a change has replaced
@@ -122,14 +145,16 @@ class FormTranslator(MapRewriter):
     def _name_family(self, loc: Loc) -> None:
         """Put a distribution's parameters under the name of its family."""
         parameters = dict(get_entries(self._data, *loc))
-        default = {Distribution: "gamma", LatenessDistribution: "normal"}.get(
-            find_model(Journey, loc) or Journey
-        )
-        family = parameters.pop("distribution", default if parameters.keys() == {"mean", "sd"} else None)
-        if default and family == "constant" and len(parameters) == 1:
+        usual = next((name for keys, name in UNNAMED_FAMILIES.items() if {*keys} == {*parameters}), None)
+        if loc[-1:] == ("lateness",) and {*parameters} == {"mean", "sd"}:
+            usual = "normal"  # so that customers can be early
+        family = parameters.pop("distribution", usual)
+        if family is None or find_model(Journey, loc) not in (Distribution, LatenessDistribution):
+            return
+        if family == "constant" and len(parameters) == 1:
             self._copy_marks((*loc, *parameters), (*loc, family))
             self._put(loc, {family: parameters.popitem()[1]})
-        elif default and isinstance(family, str) and find_model(Journey, (*loc, family)):
+        elif isinstance(family, str) and find_model(Journey, (*loc, family)):
             self._nest(loc, family, parameters, {})
 
     def _convert_sd(self, loc: Loc) -> None:
@@ -156,8 +181,7 @@ class FormTranslator(MapRewriter):
                 self._put(loc, self._convert_ranges(loc))
         elif needs_unit and value:  # 45 from 09:00 to 12:00 could be a total
             example = f"{value if isinstance(value, int | float) else 15} per hour"
-            self._refuse(loc, loc, "a rate per hour is required", lazy_format("for example {}", example))
-            self._put(loc, _STAND_IN)
+            self._reject(loc, "a rate per hour is required", lazy_format("for example {}", example))
 
     def _convert_ranges(self, loc: Loc) -> dict[str, Any] | str:
         """Return rates by starting time. Outside the ranges, plain times set the rate, or else it is 0."""
@@ -238,6 +262,8 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
     match parts:
         case ["arrivals", key, *rest] if _is_time_or_day(key, data):
             return ["arrivals", "per_hour", key, *rest]
+        case ["arrivals", "per_day", *rest] if str(value).endswith("%") and not get_nested(data, parts[:2]):
+            return ["arrivals", "per_hour", *rest]
         case ["staff", name] if name in get_entries(data, "staff") and _is_number_or_change(value):
             return [*parts, "count"]
         case ["touchpoints", _, "queue", *rest] if rest or isinstance(value, dict):
@@ -247,7 +273,7 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
         case [*outer, key] if len(family := [*get_entries(data, *outer)]) == 1:
             if (
                 key not in Distribution.model_fields
-                and find_model(Journey, outer) is Distribution
+                and find_model(Journey, outer) in (Distribution, LatenessDistribution)
                 and find_model(Journey, (*outer, *family))
             ):
                 return [*outer, *family, key]

@@ -15,31 +15,46 @@ from itertools import pairwise
 from typing import Any
 
 from pydantic import TypeAdapter, ValidationError
+from pydantic_core import PydanticCustomError
 
-from journeysim.journey.calendar.days import Hours, HoursByDay
-from journeysim.journey.schema.demand import LatenessDistribution
-from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.calendar.days import (
+    Hours,
+    HoursByDay,
+    is_weekday_term,
+    parse_day_terms,
+    parse_weekdays,
+)
+from journeysim.journey.schema.demand import LatenessDistribution, PerDay
+from journeysim.journey.schema.distributions import FALLBACK_KEY, Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.other_forms import ARRIVAL_RATE, DAILY, OWN_QUEUE, FormTranslator
 from journeysim.journey.schema.servers import StaffGroup
-from journeysim.journey.schema.touchpoints import RESEARCH_KEYS, RoutingRule, Touchpoint
+from journeysim.journey.schema.touchpoints import LEAVE, RESEARCH_KEYS, RoutingRule, Touchpoint
 from journeysim.journey.yaml.keys import collect_keys
 from journeysim.journey.yaml.reader import (
     Document,
+    Implied,
     Loc,
     get_entries,
     get_nested,
     with_nested,
 )
-from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
+from journeysim.journey.yaml.scalars import UNIT_PATTERN, as_calendar_days, is_duration, parse_duration
+from journeysim.language import lazy_format
+from journeysim.utils.units import WEEKDAYS
 
 DEFAULT_HOURS = {"mon-fri": "09:00-17:00"}
 DEFAULT_SEGMENT, DEFAULT_NEED = "customers", "visit"
 DEFAULT_CV = 0.5
 """The coefficient of variation of a bare duration (an assumption), unless it is exponential."""
-DURATION_RANGE = r"^(\d+(?:\.\d+)?) *(?:[-–~～到至]|to) *(\d+(?:\.\d+)? *([^\s\d.]+))$"
-"""The pattern of the short form of a uniform distribution, such as ``5-10 min``."""
+DURATION_RANGE = (
+    rf"^(\d+(?:\.\d+)?) *({UNIT_PATTERN})? *(?:[-–~～到至]|to) *(\d+(?:\.\d+)? *({UNIT_PATTERN}))$"
+)
+"""The pattern of the short form of a uniform distribution, such as ``5-10 min`` or ``30 s-2 min``."""
+ENDLESS_PATIENCE_DAYS = 365
+"""The patience of customers who have none in a map where other needs do, which no queue ever reaches."""
+DAILY_ARRIVALS, HOURLY_ARRIVALS = ("arrivals", "per_day"), ("arrivals", "per_hour")
 _CHINESE_NAMES = {("segments", DEFAULT_SEGMENT): "客户", ("needs", DEFAULT_NEED): "办理业务"}
 _HEADCOUNT_KEYS = frozenset(StaffGroup.list_keys("roster", "contracts"))
 
@@ -66,7 +81,12 @@ def extend_map(document: Document) -> Document:
         return complete_map(document)
     completer = _Completer(document)
     completer.fill()
-    return completer.document
+    extended = completer.document
+    if HOURLY_ARRIVALS in extended.implied.keys() - document.implied.keys():
+        # A new daily number holds for the final opening hours, even if these are changed after it.
+        rate = extended.implied[HOURLY_ARRIVALS]._replace(default="")
+        return replace(extended, implied={**extended.implied, HOURLY_ARRIVALS: rate})
+    return extended
 
 
 def to_short_map(document: Document) -> Document:
@@ -88,9 +108,7 @@ def _undo(document: Document, kept: set[Loc]) -> Any:
     data = document.data
     for loc, implied in reversed(list(document.implied.items())):
         has_shifts = implied.default == "count" and len(_HEADCOUNT_KEYS & {*get_entries(data, *loc[:-1])}) > 1
-        has_new_hours = implied.default == "even" and implied.value != {
-            "per_hour": _convert_rate(implied.written, get_nested(document.data, ("hours",)))
-        }
+        has_new_hours = implied.default == "even" and _has_new_hours(document.data, implied)
         has_changed_queue = implied.default == OWN_QUEUE and implied.value in get_entries(data, "queues")
         if (
             loc not in kept
@@ -98,7 +116,17 @@ def _undo(document: Document, kept: set[Loc]) -> Any:
             and get_nested(data, loc) == implied.value
         ):
             data = with_nested(data, loc, implied.written)
+        elif loc == HOURLY_ARRIVALS and has_new_hours and get_nested(data, DAILY_ARRIVALS) is not None:
+            data = with_nested(data, DAILY_ARRIVALS, None)
     return data
+
+
+def _has_new_hours(data: Any, rate: Implied) -> bool:
+    """Return whether daily arrivals would now give another hourly rate than they did."""
+    hours = get_nested(data, ("hours",))
+    if rate.written is None:
+        return bool(rate.value != _spread_over_hours(get_nested(data, DAILY_ARRIVALS), hours))
+    return bool(rate.value != {"per_hour": _convert_rate(rate.written, hours)})
 
 
 def _as_list(value: Any) -> list[Any]:
@@ -118,30 +146,50 @@ def _is_in_written_order(data: Any) -> bool:
     return get_nested(data, ("needs",)) is None and keys.isdisjoint(Touchpoint.list_keys("route"))
 
 
-def _convert_rate(rate: str, hours: Any) -> float | dict[str, float]:
-    """Return the arrivals per hour of an `ARRIVAL_RATE`, by day if a daily number meets unequal hours."""
+def _convert_rate(rate: str, hours: Any) -> float | dict[str, float] | None:
+    """Return the arrivals per hour of an `ARRIVAL_RATE`."""
     customers = float(re.sub(ARRIVAL_RATE, r"\1\2", rate))
-    if not DAILY.search(rate):
-        return customers
+    return _spread_over_hours(customers, hours) if DAILY.search(rate) else customers
+
+
+def _spread_over_hours(per_day: Any, hours: Any) -> float | dict[str, float] | None:
+    """Return the hourly rate of daily arrivals, by day if the numbers or the opening hours differ.
+
+    The result is None if a number is for days such as ``15th``, whose length varies.
+    """
     try:
         lines = TypeAdapter[Hours](HoursByDay).validate_python(hours or DEFAULT_HOURS).lines
-    except ValidationError:  # invalid hours are reported where they are written
-        return customers / 24
-    rates = {
-        days: 60 * customers / sum(end - start for start, end in line.spans)
-        for days, line in lines.items()
-        if line is not None
-    }
-    return rates if len({*rates.values()}) > 1 else max(rates.values(), default=0.0)
+        per_day = TypeAdapter[float | dict[str, float]](PerDay).validate_python(per_day)
+    except ValidationError:  # invalid values are reported where they are written
+        return 1.0
+    open_min = {days: sum(end - start for start, end in line.spans) for days, line in lines.items() if line}
+    if not isinstance(per_day, dict):
+        rates = {days: 60 * per_day / minutes for days, minutes in open_min.items()}
+        return rates if len({*rates.values()}) > 1 else max(rates.values(), default=0.0)
+    by_weekday = {weekday: open_min.get(days) for days in lines for weekday in parse_weekdays(days)}
+    rates = {}
+    for days, customers in per_day.items():
+        lengths = {WEEKDAYS[day]: by_weekday.get(day) for day in sorted(parse_weekdays(days))}
+        if len({*open_min.values()}) == 1 or (days in open_min and not lengths):
+            lengths = {days: open_min.get(days) or max(open_min.values())}
+        elif not all(map(is_weekday_term, parse_day_terms(days))):
+            return None
+        for name, minutes in lengths.items():
+            rates.pop(name, None)  # the last entry for a day applies
+            rates[name] = 60 * customers / minutes if minutes else 0.0
+    return rates
 
 
 def _split_range(text: object) -> dict[str, str] | None:
     """Return the bounds of a `DURATION_RANGE`, or None for any other value."""
-    match = re.match(DURATION_RANGE, text) if isinstance(text, str) else None
-    return {"low": f"{match[1]} {match[3]}", "high": match[2]} if match and is_duration(match[2]) else None
+    match = re.match(DURATION_RANGE, text, re.IGNORECASE) if isinstance(text, str) else None
+    return {"low": f"{match[1]} {match[2] or match[4]}", "high": match[3]} if match else None
 
 
-def _find_durations(data: Any, loc: Loc = ()) -> Iterator[tuple[Loc, str]]:
+def _find_durations(data: Any, loc: Loc = ()) -> Iterator[tuple[Loc, Any]]:
+    """Yield each duration or range of durations, and each mapping that has nothing but a mean."""
+    if isinstance(data, dict) and data.keys() == {"mean"}:
+        yield loc, data
     if isinstance(data, dict | list):
         for key, value in data.items() if isinstance(data, dict) else enumerate(data):
             if isinstance(value, dict | list | str):
@@ -152,8 +200,8 @@ def _find_durations(data: Any, loc: Loc = ()) -> Iterator[tuple[Loc, str]]:
 
 @lru_cache(maxsize=4096)
 def _find_distribution_type(loc: Loc) -> type | None:
-    """Return the kind of distribution that a bare duration stands for, or None if it is exact."""
-    model = None if loc[-1:] == ("after",) else find_model(Journey, loc)
+    """Return the kind of distribution that a location takes, or None if its duration cannot vary."""
+    model = find_model(Journey, loc)
     return model if model in (Distribution, LatenessDistribution) else None
 
 
@@ -182,13 +230,18 @@ class _Completer(FormTranslator):
     def chain_steps(self) -> None:
         names = list(get_entries(self._data, "touchpoints"))
         for name, following in pairwise(names):
-            self._assume(("touchpoints", name, "next"), [{"to": following}], "order")
+            if self._get("touchpoints", name, "outcome") is None:
+                self._assume(("touchpoints", name, "next"), [{"to": following}], "order")
 
     def fill(self) -> None:
         self._expand_short_forms()
         for name, step in self._list_entries("touchpoints"):
             loc = ("touchpoints", name)
             self._assume((*loc, "stage"), name, "stage")
+            if isinstance(outcome := step.get("outcome"), str) and outcome in get_entries(
+                self._data, "outcomes"
+            ):
+                self._assume((*loc, "next"), [{"to": LEAVE, "outcome": outcome}], cause=(*loc, "outcome"))
             if "served_by" in step:
                 self._add_staff(name)
             elif "queue" not in step:
@@ -203,28 +256,54 @@ class _Completer(FormTranslator):
             self._assume(("touchpoints", name, "service_time"), {"constant": "0 min"}, "missing")
 
     def _expand_short_forms(self) -> None:
-        if isinstance(rate := self._get("arrivals"), str) and re.match(ARRIVAL_RATE, rate):
-            default = "even" if DAILY.search(rate) else ""
-            self._put(("arrivals",), {"per_hour": _convert_rate(rate, self._get("hours"))}, default)
         for name, group in get_entries(self._data, "staff").items():
             if isinstance(group, int | float):
                 self._wrap(("staff", name), "count")
         for name, _ in self._list_entries("touchpoints"):
             self._expand_routes(("touchpoints", name, "next"))
         self.translate_forms()
-        for loc, mean in list(_find_durations(self._data)):
-            if (kind := _find_distribution_type(loc)) and (bounds := _split_range(mean)):
-                self._put(loc, {"uniform": bounds})
-            elif kind is LatenessDistribution:
-                self._put(loc, {"normal": {"mean": mean, "sd": "5 min"}}, "lateness")
-            elif kind is None or ("after" not in loc and as_calendar_days(mean)):
-                continue
-            elif (minutes := parse_duration(as_calendar_days(mean) or mean)) == 0:
-                self._put(loc, {"constant": mean})
-            elif minutes > 0 and collect_keys("exponential", Journey).isdisjoint(loc):
-                self._put(loc, {"gamma": {"mean": mean, "cv": DEFAULT_CV}}, "spread")
-            elif minutes > 0:
-                self._put(loc, {"exponential": {"mean": mean}}, "exponential")
+        self._expand_arrivals()
+        for loc, written in list(_find_durations(self._data)):
+            if _find_distribution_type(loc):
+                with suppress(PydanticCustomError):  # validation reports a duration that is too long
+                    self._expand_duration(loc, written)
+
+    def _expand_arrivals(self) -> None:
+        """Write out an `ARRIVAL_RATE`, and give ``per_day`` its hourly rate."""
+        arrivals, hours = self._get("arrivals"), self._get("hours")
+        if isinstance(arrivals, str) and re.match(ARRIVAL_RATE, arrivals):
+            default = "even" if DAILY.search(arrivals) else ""
+            self._put(("arrivals",), {"per_hour": _convert_rate(arrivals, hours)}, default)
+        if (per_day := self._get(*DAILY_ARRIVALS)) is None or HOURLY_ARRIVALS in self._implied:
+            return
+        rate = _spread_over_hours(per_day, hours)
+        if others := [key for key in ("per_hour", "counts", "from_log") if arrivals.get(key, rate) != rate]:
+            hint = lazy_format("keep only {}, and scale it with volume_factor", others[0])
+            self._reject(DAILY_ARRIVALS, lazy_format("{} already says how many come", others[0]), hint)
+        elif rate is None:
+            problem = "the days of one number have opening hours of different lengths"
+            self._reject(DAILY_ARRIVALS, problem, "list the same days as under hours, or use day_factor")
+        if not others:
+            self._copy_marks(DAILY_ARRIVALS, HOURLY_ARRIVALS)
+            self._assume(HOURLY_ARRIVALS, 1.0 if rate is None else rate, "even")
+
+    def _expand_duration(self, loc: Loc, written: Any) -> None:
+        """Write out a range, or give a mean the spread that is assumed at its location."""
+        mean = get_entries(written).get("mean", written)
+        if bounds := _split_range(written):
+            self._put(loc, {"uniform": bounds})
+        elif not is_duration(as_calendar_days(mean) or mean) or (loc[-1] == "after" and mean is written):
+            return  # invalid, or a plain delay, which is exact
+        elif _find_distribution_type(loc) is LatenessDistribution:
+            self._put(loc, {"normal": {"mean": mean, "sd": "5 min"}}, "lateness")
+        elif "after" not in loc and as_calendar_days(mean):
+            return
+        elif (minutes := parse_duration(as_calendar_days(mean) or mean)) == 0:
+            self._put(loc, {"constant": mean})
+        elif minutes > 0 and collect_keys("exponential", Journey).isdisjoint(loc):
+            self._put(loc, {"gamma": {"mean": mean, "cv": DEFAULT_CV}}, "spread")
+        elif minutes > 0:
+            self._put(loc, {"exponential": {"mean": mean}}, "exponential")
 
     def _expand_routes(self, loc: Loc) -> None:
         """Write out a ``next`` that is a name, shares by name, a single rule or a list of these."""
@@ -267,11 +346,29 @@ class _Completer(FormTranslator):
                 self._assume(("queues", queue), {}, "queues", ("touchpoints", name, "queue"))
                 self._pass_on_patience(("touchpoints", name), ("queues", queue))
 
-    def _pass_on_patience(self, source: Loc, target: Loc) -> None:
-        if (patience := self._get(*source, "patience")) is not None:
-            with suppress(ValidationError):  # an invalid value is reported where it is written
+    def _get_patience(self, *owner: str | int) -> Any:
+        """Return a patience, or None if it is absent or invalid, which is reported where it is written."""
+        with suppress(ValidationError):
+            if (patience := self._get(*owner, "patience")) is not None:
                 Distribution.model_validate(patience)
-                self._assume((*target, "patience"), patience, cause=(*source, "patience"))
+            return patience
+        return None
+
+    def _pass_on_patience(self, source: Loc, target: Loc) -> None:
+        if (patience := self._get_patience(*source)) is not None:
+            self._assume((*target, "patience"), patience, cause=(*source, "patience"))
+
+    def _give_patience(self, segment: str) -> None:
+        """Give a segment the patience of each need that has one, and otherwise the map's."""
+        needs = get_entries(self._data, "needs")
+        own = {name: patience for name in needs if (patience := self._get_patience("needs", name))}
+        if not own:
+            self._pass_on_patience((), ("segments", segment))
+            return
+        usual = self._get_patience() or {"constant": f"{ENDLESS_PATIENCE_DAYS} days"}
+        others = usual.get("by_need", {FALLBACK_KEY: usual} if len(own) < len(needs) else {})
+        cause = ("needs", next(iter(own)), "patience")
+        self._assume(("segments", segment, "patience"), {"by_need": others | own}, cause=cause)
 
     def _add_customers(self) -> None:
         """Add the default segment and need, and the keys that follow from the rest of the map."""
@@ -285,7 +382,7 @@ class _Completer(FormTranslator):
             elif len(names := get_entries(self._data, section)) == 1 and not has_file:
                 self._assume((section, *names, "share"), 1)
         for name, _ in self._list_entries("segments"):
-            self._pass_on_patience((), ("segments", name))
+            self._give_patience(name)
             if type(margin := self._get("margin_per_year")) in (int, float):
                 self._assume(("segments", name, "margin_per_year"), margin, cause=("margin_per_year",))
         first = next(iter(get_entries(self._data, "touchpoints")), "")

@@ -230,7 +230,7 @@ def test_missing_family_is_suggested(data: Any, hint: str) -> None:
 def test_missing_lateness_family_is_suggested() -> None:
     for lateness, hint in (
         ({"mean": "0 min", "sd": "15 min"}, "write {normal: {mean: 0 min, sd: 15 min}}"),
-        ("5 min", "for example {normal: {mean: -2 min, sd: 5 min}}"),
+        ("5 min", "write {constant: 5 min}"),
     ):
         with pytest.raises(ValidationError) as caught:
             Appointments.model_validate({"every": "1 h", "lateness": lateness})
