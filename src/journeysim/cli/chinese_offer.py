@@ -33,7 +33,7 @@ def offer_chinese_for_command(command: Any, values: Mapping[str, Any]) -> None:
     if not is_about_files or is_settled:
         return
     inputs = [each for each in command.params if each.param_type_name == "argument" or each.name == "map_"]
-    files = []
+    files: list[str | Path] = []
     for parameter in inputs:
         if value := values[parameter.name]:
             files += value if parameter.nargs < 0 else [value]

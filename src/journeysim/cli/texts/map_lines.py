@@ -258,8 +258,10 @@ def describe_patience(journey: Journey) -> Iterator[Line]:
             for segment in dict(kinds):
                 patience = journey.segments[segment].patience
                 if has_own_needs and journey.is_default("segments", segment, "patience"):
-                    for need in (need for each, need in kinds if each == segment):
-                        owners[_describe_giving_up(patience, [(segment, need)])][need] = None
+                    alike = [kind for kind in kinds if journey.segments[kind[0]].patience == patience]
+                    for need in (need for _segment, need in alike):
+                        with_need = [kind for kind in alike if kind[1] == need]
+                        owners[_describe_giving_up(patience, with_need)][need] = None
                     continue
                 text = _describe_giving_up(patience, [*product([segment], journey.needs)])
                 owners[text][segment if len(journey.segments) > 1 else name] = None

@@ -469,6 +469,9 @@ def normalise_spans(text: str) -> str | None:
     """
     parts = re.split(r"\s*(?:[,;，；、和]|\band\b)\s*|(?<=\d)\s+(?=\d)", text.strip())
     spans = [span for part in parts if (span := parse_time_range(part)) is not None]
+    for number, ((_, closed), (opens, closes)) in enumerate(pairwise(spans), start=1):
+        if opens < closed <= opens + 720 and closes <= 720:  # an afternoon on the twelve-hour clock
+            spans[number] = (opens + 720, closes + 720)
     return ", ".join(map(format_span, spans)) if len(spans) == len(parts) else None
 
 

@@ -121,7 +121,8 @@ def _check_day_keys(checker: MapChecker) -> bool:
             _check_day_key(checker, loc, key, country_calendar, key_is_value=True)
         earlier_names.names[name] = ()
     for loc, key in journey.days_named():
-        _check_day_key(checker, loc, key, calendar, key_is_value=loc[-1] != key)
+        if not checker.document.is_default(loc[:2]):  # such as an hourly rate that copies the days of hours
+            _check_day_key(checker, loc, key, calendar, key_is_value=loc[-1] != key)
     return len(checker.errors) == before
 
 

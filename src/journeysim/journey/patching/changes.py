@@ -38,7 +38,7 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
         If an amount is not a number, a duration or a percentage, or cannot be added to the new value.
     """
     patches = {
-        path: Patch(path, value, None, document, (*loc, "set", path))
+        path: Patch(path, _read_signed_duration(path, value), None, document, (*loc, "set", path))
         for path, value in get_entries(document.data, *loc, "set").items()
     }
     problems = []
@@ -54,6 +54,12 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
             patches[path] = Patch(path, change, None, document, at)
     raise_if_problems(problems)
     return list(patches.values())
+
+
+def _read_signed_duration(path: str, value: Any) -> Any:
+    """Return a value such as ``+1 min`` as a relative change, except for lateness, which has a sign."""
+    is_signed = is_duration(as_calendar_days(value) or value) and value.startswith(("+", "-"))
+    return f"{ADD_DURATION}{value}" if is_signed and "lateness" not in path else value
 
 
 def _iter_amounts(document: Document, loc: Loc, prefix: str = "") -> Iterator[tuple[str, Any, Loc]]:

@@ -37,7 +37,13 @@ from journeysim.journey.schema.patches import (
 )
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.short_forms import expand_percentages
-from journeysim.journey.schema.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, complete_map, extend_map
+from journeysim.journey.schema.sketch import (
+    DAILY_ARRIVALS,
+    HOURLY_ARRIVALS,
+    complete_map,
+    extend_map,
+    to_short_map,
+)
 from journeysim.journey.schema.touchpoints import Queue
 from journeysim.journey.schema.wording import drop_outdated_labels
 from journeysim.journey.yaml.key_names import to_former_path
@@ -143,11 +149,19 @@ class _Patcher:
             problem, found, hint = error.parts
             if error.unknown:
                 hint = suggest_path(self.document, self._model, error.unknown, parts, patch.value) or hint
-            self._add_problem(place, path, problem, found, hint)
+            self._add_problem(place, path, problem, self._quote_as_written(found, patch), hint)
         except PydanticCustomError as error:
             self._add_problem(place, path, found=preview_value(patch.value), **error.context or {})
         except ValueError as error:
             self._add_problem(place, path, error.args[0])
+
+    def _quote_as_written(self, found: str, patch: Patch) -> str:
+        """Return the preview of a changed value, without what the completion of the map has added to it."""
+        loc = tuple(patch.parts)
+        if self._model is not Journey or found != preview_value(get_nested(self.data, loc)):
+            return found
+        written = get_nested(to_short_map(self.document).data, loc)
+        return found if written is None else preview_value(written)
 
     def _add_problem(
         self, place: FilePosition, path: str, problem: str, found: str = "", hint: str = ""
@@ -410,6 +424,8 @@ def _parse_added_duration(change: Any) -> str | None:
 
 
 def _add_durations(old: Any, amount: str) -> str:
+    if old is None and amount.startswith("+"):
+        return amount
     if not _is_duration(old):
         raise _PathError("there is no duration to add to", "" if old is None else preview_value(old))
     days, more_days = as_calendar_days(old), as_calendar_days(amount)

@@ -40,6 +40,7 @@ from journeysim.language import join_messages, join_names, lazy_format
 
 FALLBACK_KEY = "other"
 SHARES_TOLERANCE = 1e-6
+MAX_COMPONENTS = 20
 
 
 class _TwoParameterFamily(StrictModel):
@@ -438,7 +439,9 @@ class Distribution(StrictModel):
         description="Draws from observed durations: {values, unit} or {file, column, unit}.",
         examples=[{"values": [2, 3, 7.5], "unit": "min"}],
     )
-    mixture: Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=20)] | None = Field(
+    mixture: (
+        Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=MAX_COMPONENTS)] | None
+    ) = Field(
         None,
         description="Draws from one of several distributions, whose shares sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],

@@ -127,7 +127,7 @@ def _allow_other_forms(schema: dict[str, Any]) -> None:
     queue["anyOf"] = [{"type": queue.pop("type")}, {"$ref": "#/$defs/Queue"}]
     rate = {"type": ["number", "string"], "minimum": 0, "pattern": f"^(?!.*({DAILY.pattern})){ARRIVAL_RATE}"}
     by_range = {"type": "object", "propertyNames": {"pattern": r"^\d\d:\d\d"}, "additionalProperties": rate}
-    with_unit = {"anyOf": [rate | {"type": "string"}, {"const": 0}]}
+    with_unit = {"anyOf": [rate | {"type": "string"}, {"type": "number", "minimum": 0, "maximum": 0}]}
     by_range_with_unit = by_range | {"additionalProperties": with_unit}
     kinds["Arrivals"]["additionalProperties"] = {"anyOf": [with_unit, by_range_with_unit]}
     by_day = {

@@ -181,7 +181,8 @@ class FormTranslator(MapRewriter):
                 self._put(loc, self._convert_ranges(loc))
         elif needs_unit and value:  # 45 from 09:00 to 12:00 could be a total
             example = f"{value if isinstance(value, int | float) else 15} per hour"
-            self._reject(loc, "a rate per hour is required", lazy_format("for example {}", example))
+            problem = "a rate per hour is required"
+            self._reject(loc, problem, lazy_format("for example {}", example))
 
     def _convert_ranges(self, loc: Loc) -> dict[str, Any] | str:
         """Return rates by starting time. Outside the ranges, plain times set the rate, or else it is 0."""

@@ -25,7 +25,7 @@ from journeysim.journey.calendar.days import (
     parse_weekdays,
 )
 from journeysim.journey.schema.demand import LatenessDistribution, PerDay
-from journeysim.journey.schema.distributions import FALLBACK_KEY, Distribution
+from journeysim.journey.schema.distributions import FALLBACK_KEY, MAX_COMPONENTS, Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.other_forms import ARRIVAL_RATE, DAILY, OWN_QUEUE, FormTranslator
@@ -42,7 +42,7 @@ from journeysim.journey.yaml.reader import (
 )
 from journeysim.journey.yaml.scalars import UNIT_PATTERN, as_calendar_days, is_duration, parse_duration
 from journeysim.language import lazy_format
-from journeysim.utils.units import WEEKDAYS
+from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS
 
 DEFAULT_HOURS = {"mon-fri": "09:00-17:00"}
 DEFAULT_SEGMENT, DEFAULT_NEED = "customers", "visit"
@@ -186,6 +186,23 @@ def _split_range(text: object) -> dict[str, str] | None:
     return {"low": f"{match[1]} {match[2] or match[4]}", "high": match[3]} if match else None
 
 
+def _list_whole_days(low: str, high: str) -> dict[str, Any] | None:
+    """Return a short range of whole days as equally likely delays, or None for any other range.
+
+    Delays are rounded up to whole days, so a uniform ``2-6 days`` would never take 2 and would average 4.5.
+    """
+    first, last = (parse_duration(as_calendar_days(each) or each) / MINUTES_PER_DAY for each in (low, high))
+    is_whole = (
+        first.is_integer()
+        and last.is_integer()
+        and bool(as_calendar_days(low)) == bool(as_calendar_days(high))
+    )
+    if not (is_whole and 1 <= first < last < first + MAX_COMPONENTS):
+        return None
+    days, unit = range(int(first), int(last) + 1), "working days" if as_calendar_days(low) else "days"
+    return {"mixture": [{"share": 1 / len(days), "of": {"constant": f"{day} {unit}"}} for day in days]}
+
+
 def _find_durations(data: Any, loc: Loc = ()) -> Iterator[tuple[Loc, Any]]:
     """Yield each duration or range of durations, and each mapping that has nothing but a mean."""
     if isinstance(data, dict) and data.keys() == {"mean"}:
@@ -282,7 +299,8 @@ class _Completer(FormTranslator):
             self._reject(DAILY_ARRIVALS, lazy_format("{} already says how many come", others[0]), hint)
         elif rate is None:
             problem = "the days of one number have opening hours of different lengths"
-            self._reject(DAILY_ARRIVALS, problem, "list the same days as under hours, or use day_factor")
+            hint = "list the same days as under hours, or use day_factor"
+            self._reject(DAILY_ARRIVALS, problem, hint)
         if not others:
             self._copy_marks(DAILY_ARRIVALS, HOURLY_ARRIVALS)
             self._assume(HOURLY_ARRIVALS, 1.0 if rate is None else rate, "even")
@@ -291,7 +309,7 @@ class _Completer(FormTranslator):
         """Write out a range, or give a mean the spread that is assumed at its location."""
         mean = get_entries(written).get("mean", written)
         if bounds := _split_range(written):
-            self._put(loc, {"uniform": bounds})
+            self._put(loc, ("after" in loc and _list_whole_days(**bounds)) or {"uniform": bounds})
         elif not is_duration(as_calendar_days(mean) or mean) or (loc[-1] == "after" and mean is written):
             return  # invalid, or a plain delay, which is exact
         elif _find_distribution_type(loc) is LatenessDistribution:

@@ -121,7 +121,21 @@ def test_a_range_of_working_days_counts_working_days_and_can_be_scaled():
     journey = load_journey(change(AFTER, "2-6 working days"))
     (rule,) = journey.set("touchpoints.kiosk.next.desk.after", "-50%").touchpoints["kiosk"].next
     assert rule.in_working_days
-    assert (rule.after.uniform.low_min, rule.after.uniform.high_min) == (1440, 3 * 1440)
+    assert [part.of.constant / 1440 for part in rule.after.mixture] == [1, 1.5, 2, 2.5, 3]
+
+
+@pytest.mark.parametrize(
+    ("path", "value", "minutes"),
+    [(TIME, "+1 min", 4), (TIME, "-60 s", 2), (f"{TIME}.mean", "+1 min", 4), ("patience", "+5 min", 5)],
+)
+def test_a_duration_with_a_sign_is_a_relative_change(path, value, minutes):
+    journey = load_journey(read(MAP)).set(path, value)
+    assert (journey.patience or journey.touchpoints["desk"].service_time).mean_min() == minutes
+
+
+def test_an_afternoon_on_the_twelve_hour_clock_is_not_hinted_as_night():
+    (error,) = list_errors(change("hours", "{mon-fri: [9:00-12:00, 1:30-5:00]}"))
+    assert error.hint == "write 09:00-12:00, 13:30-17:00"
 
 
 @pytest.mark.parametrize(
