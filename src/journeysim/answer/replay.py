@@ -1,7 +1,8 @@
 """The rule for tables that are built by simulating a run again: the replay must reproduce the run's metrics.
 
 Random numbers are counter-based, so a replay is exact unless the model, the inputs or the custom rules have
-changed. A run of an earlier version cannot be reproduced, so its tables come with a warning instead.
+changed. A run of an earlier version cannot be reproduced, so its tables come with a warning instead. A new
+question about such a run is refused, because its answer would stand beside the stored results.
 """
 
 from __future__ import annotations
@@ -14,9 +15,10 @@ import polars as pl
 from journeysim.answer.estimates.comparable_metrics import make_metrics_comparable
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.metrics import Metric
-from journeysim.errors import InputError, InputWarning
+from journeysim.errors import InputError, InputWarning, format_command
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.running.outcome import RunData, get_run_header
+from journeysim.running.store import RunFolder
 from journeysim.running.tasks import (
     METRICS_SCHEMA,
     OptionReplication,
@@ -79,16 +81,24 @@ def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
 
 def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics: MetricsByOption) -> None:
     """Raise `InputError` if the replay of a replication disagrees with a run of this version."""
-    if is_of_earlier_version(run) or _reproduces(run, replication, metrics):
-        return
+    if not (is_of_earlier_version(run) or reproduces(run, replication, metrics)):
+        raise refuse_replay(run, rules)
+
+
+def refuse_replay(run: RunData, rules: OwnRules | None) -> InputError:
+    """Return the error for a replay that disagrees with its run."""
     problem = "simulating the run again gave different results, so this table would not match the run"
     hint = "run the scenario again"
-    if rules is not None:
+    if run.folder is not None and is_of_earlier_version(run):
+        problem = "an earlier version saved this run, and simulating it again gives different results"
+        command = format_command("run", RunFolder(run.folder).scenario_path)
+        hint = lazy_format("run it again with {}, and ask the new run", command)
+    elif rules is not None:
         hint = (
             "pass the same custom rules as in the original run; they must use month.uniform and "
             "month.memory instead of keeping their own state"
         )
-    raise InputError.at(locate_run(run), problem, hint=hint)
+    return InputError.at(locate_run(run), problem, hint=hint)
 
 
 def locate_run(run: RunData) -> str:
@@ -96,7 +106,8 @@ def locate_run(run: RunData) -> str:
     return run.scenario.name if run.folder is None else str(run.folder)
 
 
-def _reproduces(run: RunData, replication: int, metrics: MetricsByOption) -> bool:
+def reproduces(run: RunData, replication: int, metrics: MetricsByOption) -> bool:
+    """Return whether the metrics of a replayed replication are those that the run has stored."""
     columns = ["option", "replication", *Metric._fields]
     rows = [(option, replication, *metric) for option, each in metrics.items() for metric in each]
     replayed = pl.DataFrame(rows, {name: METRICS_SCHEMA[name] for name in columns}, orient="row")

@@ -284,7 +284,7 @@ def _select_all_options(run: Run, name: str, replication: int | None) -> pl.Lazy
             raise refuse_table([run], name)
         return add_metric_names(frame).lazy()
     source = run if replication is None else run.trace(check_replication(run, replication))
-    records: pl.DataFrame = getattr(source, name)
+    records: pl.DataFrame = getattr(source, name.replace("-", "_"))
     return records.lazy()
 
 

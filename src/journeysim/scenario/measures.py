@@ -29,13 +29,14 @@ class Measure(NamedTuple):
     like: str  # the entry of ``metrics.yaml`` whose unit it has, and which says whether more is better
     is_stored: bool = True  # whether its total is that figure
     needs_market: bool = False
+    phrase: str = ""  # its name in sentences, to be translated, if that of ``like`` does not fit
 
     def allows(self, statistic: str) -> bool:
         """Return whether a question can ask for a statistic of this figure."""
         if statistic == PER_100:
             return self.statistic == COUNT and self.needs_market and CASES in self.tables
         is_spread = statistic == LONGEST or find_quantile(statistic) is not None
-        return statistic in ("", self.statistic) or (is_spread and self.column in ("wait_min", "days"))
+        return statistic in ("", self.statistic) or (is_spread and self.column.startswith(("wait_", "days")))
 
 
 class Dimension(NamedTuple):
@@ -66,6 +67,7 @@ MEASURES: Mapping[str, Measure] = {
         COUNT,
         "volume_per_day",
         False,
+        phrase=gettext_noop("the daily number of calls"),
     ),
     "cases": Measure(
         gettext_noop("cases a day"),
@@ -93,13 +95,18 @@ MEASURES: Mapping[str, Measure] = {
         "queue_abandonment_rate",
     ),
     "days": Measure(
-        gettext_noop("days to success"), "days, 天数", (CASES,), "days", MEAN, "days_to_success_mean"
+        gettext_noop("days to success"),
+        "days, 天数",
+        (CASES,),
+        "days_to_success",
+        MEAN,
+        "days_to_success_mean",
     ),
     "days to close": Measure(
         gettext_noop("days to close a case"),
         "days to close, 办结天数",
         (CASES,),
-        "days",
+        "days_to_close",
         MEAN,
         "days_to_resolution_mean",
         False,
@@ -187,6 +194,7 @@ MEASURES: Mapping[str, Measure] = {
         "churn_per_year",
         False,
         needs_market=True,
+        phrase=gettext_noop("the chance of leaving within {months} months"),
     ),
 }
 
@@ -200,21 +208,19 @@ DIMENSIONS: Mapping[str, Dimension] = {
     ),
     "days": Dimension(gettext_noop("days taken"), "days, 天数, 办理天数", (CASES,), "days", True),
     "hour": Dimension(gettext_noop("hour"), "hour, time of day, 时段, 小时", _CONTACTS, "hour", True),
-    "weekday": Dimension(gettext_noop("weekday"), "weekday, day, 星期, 日", _CONTACTS, "weekday", True),
+    "weekday": Dimension(gettext_noop("weekday"), "weekday, day, 星期, 日", _CONTACTS, "date", True),
     "month": Dimension(gettext_noop("month"), "month, 月, 月份", (*_CONTACTS, MONTHS), "month", True),
     "segment": Dimension(gettext_noop("segment"), "segment, 客群", (*_CONTACTS, MONTHS), "segment"),
     "need": Dimension(gettext_noop("need"), "need, 业务", _CONTACTS, "need"),
     "branch": Dimension(gettext_noop("branch"), "branch, 网点", _CONTACTS, "branch", needs_market=True),
     "step": Dimension(gettext_noop("step"), "step, 环节", (STEPS,), "place"),
     "channel": Dimension(gettext_noop("channel"), "channel, 渠道", (STEPS,), "channel"),
-    "outcome": Dimension(gettext_noop("outcome"), "outcome, 结果", (CASES,), "outcome"),
-    "path": Dimension(gettext_noop("path"), "path, route, 路径, 办理路径", (CASES,), "path"),
+    "outcome": Dimension(gettext_noop("case outcome"), "outcome, 结果, 办理结果", (CASES,), "outcome"),
+    "path": Dimension(gettext_noop("path taken"), "path, route, 路径, 办理路径", (CASES,), "path"),
     "contacts": Dimension(
         gettext_noop("number of contacts"), "contacts, 联系次数", (CASES,), "contacts", True
     ),
-    "tenure": Dimension(
-        gettext_noop("tenure"), "tenure, 户龄, 客户年限", (MONTHS,), "tenure_years", True, True
-    ),
+    "tenure": Dimension(gettext_noop("tenure"), "tenure, 户龄, 客户年限", (MONTHS,), "start", True, True),
     "worst recent experience": Dimension(
         gettext_noop("worst recent experience"),
         "worst recent experience, recent experience, 近期最差体验, 近期体验",
@@ -250,7 +256,8 @@ class RecordQuestion(NamedTuple):
         """Return the table that answers the question, or None if none can, whatever the run."""
         measure = MEASURES["days at a step" if self.is_of_days_at_steps else self.measure]
         is_yearly = measure.statistic == COUNT and measure.needs_market and self.statistic != PER_100
-        if not measure.allows(self.statistic) or (is_yearly and "month" in self.dimensions):
+        spans_year = is_yearly or measure.statistic == LEAVING
+        if not measure.allows(self.statistic) or (spans_year and "month" in self.dimensions):
             return None
         tables = (each for each in measure.tables if not (self.is_of_calls and each == MONTHS))
         fitting = (each for each in tables if all(each in DIMENSIONS[by].tables for by in self.dimensions))

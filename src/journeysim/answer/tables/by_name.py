@@ -177,9 +177,10 @@ RECORD_TABLES: Mapping[str, Callable[[ComparedRun], bool]] = {
     "stories": _has_market,
     "network": _has_market,
     "customers": _has_market,
+    "customer-months": _has_market,
 }
 """The tables of records, each with a test of whether a run has it."""
-REPLAYED_TABLES = ("cases", "timeline", "stories", "network", "customers")
+REPLAYED_TABLES = ("cases", "timeline", "stories", "network", "customers", "customer-months")
 """The records that are built by simulating the run again; see `journeysim.answer.replay`."""
 VARIANTS_TABLE = "variants"
 """The table that compares the variants of a run."""

@@ -23,6 +23,10 @@ class ReplayTrace:
     # the people who left and joined our bank, by month
     moves: list[dict[str, Any]] = field(default_factory=list)
     at_start: dict[str, Any] = field(default_factory=dict)  # our customers at the start of the horizon
+    # By month, and only beside the ledger's history: the cases that our customers told of or complained
+    # about, also in the warm-up, and each customer's probability of leaving.
+    reactions: list[dict[str, Any]] | None = None
+    risks: list[dict[str, Any]] | None = None
 
 
 def build_story_columns(

@@ -77,6 +77,12 @@ def plot_chain(run: Run, ax: AxesLike | None = None, language: Language | None =
         )
 
 
+def _plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
+    from journeysim.report.figures.by_wait import plot_by_wait  # other figures need no records
+
+    return plot_by_wait(run, ax, language)
+
+
 def _plot_asked(answer: ShortAnswer, ax: AxesLike | None) -> Figure:
     """Plot the rows that the user asked for under the answer's first sentence, with one panel per row."""
     rows, names = [row for row in answer.rows if row.is_asked], answer.list_columns(answer.shown)
@@ -126,4 +132,5 @@ _KINDS: Mapping[str, Callable[..., Figure]] = {
     "word_of_mouth": told_by_month,
     "reputation": reputation_by_month,
     "sweep": plot_sweep,
+    "by_wait": _plot_by_wait,
 }
