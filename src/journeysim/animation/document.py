@@ -23,7 +23,7 @@ from journeysim.animation.people import (
 from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
-from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.decision.decide import decide
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
 from journeysim.experience.visits import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
@@ -115,7 +115,7 @@ def animate(
     baseline = run.scenario.baseline
     if option is None:
         others = [name for name in run if name != baseline]
-        subject = recommend_option(run, "page").subject
+        subject = decide(run).subject
         option = subject if subject in others else next(iter(others), None)
     run = choose_drawn_run(run)
     with use_language(run.scenario.spoken(language)):

@@ -1,26 +1,26 @@
 """What a scenario asks for, as ``FIGURE [by PART | at NAME] [at least | at most TARGET]``.
 
-In Chinese, the same is ``[按PART | NAME的] FIGURE [不低于 | 不超过 TARGET]``.
+In Chinese, the same is ``[按PART | NAME的] FIGURE [不低于 | 不超过 TARGET]``. The figures are looked up in
+``question_words``, and the names in ``question_names``.
 """
 
 from __future__ import annotations
 
 import math
 import re
-import unicodedata
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache
-from importlib import resources
-from typing import Any, NamedTuple, cast
+from functools import partial
+from typing import NamedTuple
 
-import yaml
-
-from journeysim.errors import InputError, find_closest_name, suggest_name
-from journeysim.language import LANGUAGES, lazy_format, translate_name, use_language
-from journeysim.metric_table import FIGURES, MetricEntry, to_current_metric
-from journeysim.scenario.scenario import Scenario, list_journeys
-from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS
+from journeysim.errors import InputError, find_closest_name
+from journeysim.language import lazy_format
+from journeysim.metric_table import FIGURES
+from journeysim.scenario.measures import DIMENSIONS, MEASURES, RecordQuestion
+from journeysim.scenario.question_names import find_place, index_names, iter_map_places, normalise, simplify
+from journeysim.scenario.question_words import list_vocabulary, look_up_figure
+from journeysim.scenario.scenario import Scenario
+from journeysim.utils.units import MINUTES_PER_DAY
 
 
 class Part(NamedTuple):
@@ -53,37 +53,30 @@ OF_WHOLE_OPTIONS = (
     "one_off_cost",
     "cost_per_year",
     "break_even_month",
+    "extra_value_per_year",
+    "net_gain_per_year",
+    "freed_hours_per_year",
+    "npv_from_costs",
 )
 """The figures of the table's last rows, which have neither parts nor targets."""
-_NOT_ASKED = ("npv_with_terminal_value", "npv_from_costs")
-_PART_BY_WORD = {word: name for name, part in PARTS.items() for word in (name, f"{name}s", *part.words)}
+_DIMENSION_BY_WORD = {word: name for name, each in DIMENSIONS.items() for word in each.words.split(", ")}
+_PART_BY_WORD = {
+    **_DIMENSION_BY_WORD,
+    **{word: name for name, part in PARTS.items() for word in (name, f"{name}s", *part.words)},
+    "星期": "day",
+}
 _CHINESE_PARTS = "|".join(
     sorted((word for word in _PART_BY_WORD if not word.isascii()), key=len, reverse=True)
 )
 _AT_LEAST = r"\b(?:at least|above|over|no less than)\b|>=?|≥|不低于|不少于|至少"
 _AT_MOST = r"\b(?:at most|below|under|no more than)\b|<=?|≤|不超过|不高于|至多"
-_TARGET = rf"(?P<rest>.+?)\s*(?:(?P<least>{_AT_LEAST})|{_AT_MOST})\s*(?P<target>.*)"
 _FORMS = (
     r"(?P<figure>.*)",
     r"(?P<figure>.+) (?:by|per) (?P<part>.+)",
-    rf"[按各分]\s*(?P<part>{_CHINESE_PARTS})\s*的?(?P<figure>.+)",
+    rf"[按各分]\s*(?P<part>{_CHINESE_PARTS})\s*(?:[分看]?的)?(?P<figure>.+)",
     r"(?P<figure>.+?)\s*按\s*(?P<part>.+)",
-    r"(?P<figure>.+?) (?:at|for|among|on|in|of) (?P<name>.+)",
-    r"(?P<figure>.+) (?:at|for|among|on|in|of) (?P<name>.+)",
-    r"(?P<name>.+?)的(?P<figure>.+)",
 )
-_QUALIFIERS: Mapping[str, Callable[[MetricEntry], bool]] = {
-    r"^(the|our|average|mean|customers who|people who|who) |^平均|的客户$": lambda _figure: True,
-    r"^(how many|number of) |(人数|次数|数量|数|量)$": lambda figure: (
-        figure.unit in ("count", "number", "days")
-    ),
-    r"^(share|percentage)( of)? | rate$|(率|的?比例)$": lambda figure: figure.is_share,
-    r"^(yearly|annual) | (a|per|in a) year$|^每年": lambda figure: (
-        figure.is_total or "year" in f"{figure.name}{figure.row}"
-    ),
-    r"^daily | (a|per) day$|^每天": lambda figure: "per_day" in figure.name,
-}
-"""Words around a figure's name, and the figures that they fit, so that a rate never becomes a count."""
+_BEFORE_NAME = r" (?:at|for|among|on|in|of|about|around|between|from)(?= )"
 _MINUTES = {
     r"s|secs?|seconds?|秒钟?": 1 / 60,
     r"mins?|minutes?|分钟?": 1.0,
@@ -93,28 +86,49 @@ _MINUTES = {
 }
 _WITHIN = (
     r"(?:served|answered) (?:with)?in (\d[\d.]* ?[a-z]+)"
-    r"|(\d[\d.]* ?(?:分钟|秒))内(?:受理|接通)(?:率|的?比例)?"
+    r"|(\d[\d.]* ?(?:小时|分钟|秒))内(?:受理|接通)(?:率|的?比例)?"
 )
-_NEAREST = {
-    r"longest wait|max\w* wait": "p90 wait",
-    "最长等": "九成等候",
-    "revenue|income": "margin",
-    "收入": "客户利润",
-}
+_NEAREST = {"revenue|income": "margin", "收入": "客户利润"}
 """Figures that no run has, and the nearest that it does. These are suggested, but never taken for them."""
-_DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
+_OF_QUEUES = r" \(of those who queue\)|排队者中"
+_LABEL_FORMS = {
+    r', ?(under ".*"|在“.*”下)$': "",  # the variant
+    r"(,? [a-z]{3}|, ?(分钟|\w?元|英镑|[a-z]{3})) \(.*\)$": r"\1",  # the need of a shared step
+    r"(?<!, hours)(?<!天), ?(min|分钟|{currency}|\w?元|英镑)(?= a year$|$)": "",
+    r"^(.+ by [^:\"]+|按[^:“]+): ?.+": r"\1",  # one band of a breakdown
+    r"^mean wait(.*) \(all visits\)": r"wait_all_mean_min\1",
+    r"全体来客平均等候": "wait_all_mean_min",
+    _OF_QUEUES: "",
+    r"^work(.*), hours a year$": r"staff hours\1",
+    r"^每年(?=“|关于)": "",
+    r"^关于(“.*”)": r"\1的",
+    r"^(第 ?\d+ ?个月)(?!的)": r"\1的",
+}
+"""How the label of a row of the answer is rewritten as a question."""
+_EXACT = r" \((all visits|with any outcome)\)|全体来客(?!中)|不论结果的"
+_HORIZON = r" (?:after|over|in|within) (\d+) months?|(?<!第 )(?<![第\d])(\d+) ?个月(?:后的|内的?)?"
 
 
 class Question(NamedTuple):
     """One figure that the user asks for."""
 
-    figures: tuple[str, ...]  # those that the words can mean; the first that the run has counts
-    part: str = ""  # a key of `PARTS`
+    figures: tuple[str, ...]  # the stored ones that the words can mean; the first that the run has counts
+    part: str = ""  # a key of `PARTS` or of `DIMENSIONS`
     name: str = ""  # of one step, segment or other part
     is_of_calls: bool = False
     direction: int = 0  # 1 for "at least", -1 for "at most"
     target: float | str = ""  # a share in percent, a duration in minutes, or the name of an option
     text: str = ""
+    figure_words: str = ""  # the part of the text that names the figure
+    measure: str = ""  # that figure's key in `MEASURES`, if it has one
+    is_label: bool = False  # whether it is that of a row, whose wait may cover those who never queue
+    is_exact: bool = False  # whether the figure may not give way to the one that it is `shown_as`
+    of_records: RecordQuestion | None = None  # the same question to the records, if they can have the answer
+
+    @property
+    def is_of_whole_options(self) -> bool:
+        """Whether it asks for one of the table's last rows."""
+        return any(name in OF_WHOLE_OPTIONS for name in self.figures)
 
 
 def ask_scenario(scenario: Scenario, texts: Sequence[str]) -> Scenario:
@@ -129,52 +143,14 @@ def read_questions(scenario: Scenario) -> list[Question]:
     """Return the questions of a scenario, or raise `InputError`."""
     texts = scenario.settings.get("ask", ())
     if len(texts) > 2:
-        hint = "ask the saved run for the others, which simulates nothing"
+        hint = "ask the saved run for the others"
         raise InputError.at("ask", "at most two figures can be asked for", str(len(texts)), hint)
-    return [_parse(str(text), scenario) for text in texts]
+    return [parse_question(str(text), scenario) for text in texts]
 
 
-@cache
-def list_vocabulary() -> list[dict[str, Any]]:
-    """Return the entries of ``questions.yaml``."""
-    text = (resources.files(__package__) / "questions.yaml").read_text(encoding="utf-8")
-    return cast("list[dict[str, Any]]", yaml.safe_load(text))
-
-
-def _simplify(words: str) -> str:
-    return re.sub(r"[\W_]+", " ", unicodedata.normalize("NFKC", words).lower()).strip()
-
-
-@cache
-def _index_figures() -> dict[str, Question]:
-    """Return what each term means, without its spaces. A label of several figures means the first."""
-    terms: dict[str, Question] = {}
-    for name in (each for each in reversed([*FIGURES]) if each not in _NOT_ASKED):
-        texts = name, to_current_metric(name), *FIGURES[name].labels.values(), *FIGURES[name].phrases.values()
-        terms |= {text.removeprefix("the "): Question((name,)) for text in texts}
-    index = {_simplify(words).replace(" ", ""): each for words, each in terms.items()}
-    for entry in list_vocabulary():
-        question = Question(tuple(entry["figures"]), is_of_calls=entry.get("calls", False))
-        index |= {_simplify(words).replace(" ", ""): question for words in (*entry["en"], *entry["zh"])}
-    return index
-
-
-def _look_up(words: str) -> Question | None:
-    if "_" in words and words in FIGURES and words not in _NOT_ASKED:
-        return Question((FIGURES[words].name,))
-    words = _simplify(words)
-    if found := _index_figures().get(words.replace(" ", "")):
-        return found
-    for pattern, fits in _QUALIFIERS.items():
-        bare = re.sub(pattern, "", words, count=1)
-        found = _look_up(bare) if bare != words else None
-        if found and (figures := tuple(name for name in found.figures if fits(FIGURES[name]))):
-            return found._replace(figures=figures)
-    return None
-
-
-def _parse(text: str, scenario: Scenario) -> Question:
-    words = " ".join(unicodedata.normalize("NFKC", text).lower().split()).rstrip("?.。")
+def parse_question(text: str, scenario: Scenario) -> Question:
+    """Return one question about a scenario, or raise `InputError`."""
+    words = normalise(text).rstrip("?.。")
     if within := re.search(_WITHIN, words):
         limit = within[1] or within[2]
         if not math.isclose(
@@ -183,81 +159,133 @@ def _parse(text: str, scenario: Scenario) -> Question:
             hint = lazy_format("write target_wait: {} in the scenario, and run it again", limit)
             raise InputError.at("ask", "the service level is measured against another wait", text, hint)
         words = words.replace(within[0], "service level")
-    with_target = re.fullmatch(_TARGET, words)
-    question = _parse_subject(with_target["rest"] if with_target else words, scenario)._replace(text=text)
-    if question.figures[0] in OF_WHOLE_OPTIONS and (with_target or question.part or question.name):
+    bounds = _list_bounds(words, scenario)
+    readings = [partial(_parse_with_target, text, words, bound, scenario) for bound in bounds]
+    return _take_first([*readings, partial(_parse_label, words, scenario)])._replace(text=text)
+
+
+def _take_first(readings: Iterable[Callable[[], Question]]) -> Question:
+    """Return the first of some readings that makes sense, or raise the error of the first."""
+    errors = []
+    for read in readings:
+        try:
+            return read()
+        except InputError as error:
+            errors.append(error)
+    raise errors[0]
+
+
+def _list_bounds(words: str, scenario: Scenario) -> list[re.Match[str] | None]:
+    """Return where a target can begin, or None for nowhere. The "over" of a name "over 65" comes last."""
+    names = index_names(scenario, (place.name for place in iter_map_places(scenario)))
+    taken = {
+        at for name in names for each in re.finditer(re.escape(name), words) for at in range(*each.span())
+    }
+    bounds = [*re.finditer(rf"(?<=.)(?:(?P<least>{_AT_LEAST})|{_AT_MOST})", words)]
+    in_names = [each for each in bounds if taken.issuperset(range(*each.span()))]
+    return [*(each for each in bounds if each not in in_names), None, *in_names]
+
+
+def _parse_with_target(text: str, words: str, bound: re.Match[str] | None, scenario: Scenario) -> Question:
+    question = _parse_subject(words[: bound and bound.start()].strip(), scenario)
+    if question.is_of_whole_options and (bound or question.part or question.name):
         hint = "ask for it alone; journeysim optimise --budget finds the best plan within a cost"
         raise InputError.at("ask", "this figure has neither parts nor a target", text, hint)
-    if with_target is None:
+    if bound is None:
         return question
-    question = question._replace(direction=1 if with_target["least"] else -1)
+    if not question.figures or question.part not in ("", *PARTS):
+        hint = lazy_format("ask for {} without the target", words[: bound.start()].strip())
+        raise InputError.at("ask", "only the figures that a run stores can have a target", text, hint)
+    question = question._replace(direction=1 if bound["least"] else -1)
+    target = words[bound.end() :].strip()
     options = dict.fromkeys(("today", "now", "现状", "现在"), scenario.baseline)
-    options |= _index_names(scenario, [option.name for option in scenario.options])
-    if option := options.get(_simplify(with_target["target"])):
+    options |= index_names(scenario, [option.name for option in scenario.options])
+    if option := options.get(simplify(target)):
         return question._replace(target=option)
-    return _add_number(question, with_target["target"])
+    return _add_number(question, target)
+
+
+def _parse_label(words: str, scenario: Scenario) -> Question:
+    """Parse the label of a row, which adds a unit, a period or whom it covers to the figure and its place."""
+    currency = re.escape(normalise(scenario.baseline_option.journey.currency) or "min")
+    is_label = not re.search(_OF_QUEUES, words)
+    for pattern, replacement in _LABEL_FORMS.items():
+        words = re.sub(pattern.replace("{currency}", currency), replacement, words)
+    words, is_exact = re.subn(_EXACT, "", words)
+    market, period = scenario.baseline_option.market, re.search(_HORIZON, words)
+    if market and period:
+        words, months = words.replace(period[0], ""), int(period[1] or period[2])
+        is_of_a_year = months == 12 and re.search("hear|听到", words)
+        words += "" if months == market.months or is_of_a_year else f" in month {months}"
+    return _parse_with_target(words, words, None, scenario)._replace(
+        is_label=is_label, is_exact=bool(is_exact)
+    )
 
 
 def _parse_subject(words: str, scenario: Scenario) -> Question:
     """Parse a question without its target. The reading that finds the longest figure counts."""
-    readings = [match.groupdict() for form in _FORMS if (match := re.fullmatch(form, words))]
-    for found in sorted(readings, key=lambda each: -len(each["figure"])):
-        if (question := _look_up(found["figure"])) is None:
-            continue
-        if (part := _simplify(found.get("part", ""))) and part not in _PART_BY_WORD:
-            known = PARTS if words.isascii() else (each.words[0] for each in PARTS.values())
-            raise InputError.at(
-                "ask", "no breakdown has this name", part, lazy_format("known: {}", ", ".join(known))
-            )
-        name = _find_name(found["name"], scenario) if "name" in found else ""
-        return question._replace(part=_PART_BY_WORD.get(part, ""), name=name)
-    figure, language = readings[:2][-1]["figure"].strip(), "en" if words.isascii() else "zh"
-    close = find_closest_name(figure, (word for each in list_vocabulary() for word in each[language]), 0.75)
+    splits = [*_iter_splits(words)]
+    readings = [
+        partial(_build_question, scenario, **each)
+        for each in sorted(splits, key=lambda each: -len(each["figure"]))
+        if look_up_figure(each["figure"], scenario)
+    ]
+    if readings:
+        return _take_first(readings)
+    figure, language = splits[:2][-1]["figure"].strip(), "en" if words.isascii() else "zh"
+    measures = [each.words.split(", ") for each in MEASURES.values()]
+    terms = [each[language] for each in list_vocabulary()]
+    terms += [[word for word in each if word.isascii() == words.isascii()] for each in measures]
+    close = find_closest_name(figure, (word for each in terms for word in each), 0.75)
     close = next((word for pattern, word in _NEAREST.items() if re.search(pattern, figure)), close)
-    listed = lazy_format("known: {}", ", ".join(each[language][0] for each in list_vocabulary()))
+    listed = lazy_format("known: {}", ", ".join(dict.fromkeys(each[0] for each in terms)))
     hint = lazy_format("did you mean {}?", close) if close else listed
     raise InputError.at("ask", "no figure has this name", figure, hint)
 
 
-def _index_names(scenario: Scenario, names: Sequence[str]) -> dict[str, str]:
-    """Return some names by their simplified spelling, and by that of their labels in any language."""
-    index: dict[str, str] = {}
-    for language in LANGUAGES:
-        with use_language(scenario.spoken(language)):
-            index |= {_simplify(translate_name(name)): name for name in names}
-    return index | {_simplify(name): name for name in names}
+def _iter_splits(words: str) -> Iterator[dict[str, str]]:
+    """Yield every way to divide some words into a figure and a part or name."""
+    yield from (match.groupdict() for form in _FORMS if (match := re.fullmatch(form, words)))
+    for match in re.finditer(_BEFORE_NAME, words):
+        yield {"figure": words[: match.start()], "name": words[match.end() :]}
+    for match in re.finditer("(?<=.)的(?=.)", words):
+        yield {"figure": words[match.end() :], "name": words[: match.start()]}
 
 
-def _iter_part_names(scenario: Scenario) -> Iterator[str]:
-    for journey in list_journeys(scenario):
-        for section in (
-            journey.touchpoints,
-            journey.segments,
-            journey.needs,
-            journey.staff,
-            journey.outcomes,
-        ):
-            yield from section
-        yield from filter(None, (point.channel for point in journey.touchpoints.values()))
-        yield from journey.day_types
-    for market in filter(None, (option.market for option in scenario.options)):
-        yield from (*market.states, *filter(None, (branch.name for branch in market.banks[0].branches)))
+def name_parts(language: str) -> dict[str, str]:
+    """Return the word for each breakdown of the stored figures and of the records."""
+    words = {name: (name, *part.words) for name, part in PARTS.items()}
+    words |= {name: (*each.words.split(", "),) for name, each in DIMENSIONS.items() if name not in words}
+    return {
+        name: next(word for word in each if word.isascii() == (language == "en"))
+        for name, each in words.items()
+        if name != "weekday"
+    }
 
 
-def _find_name(words: str, scenario: Scenario) -> str:
-    """Return the name under which a run stores a part of the map, a weekday, a half hour or a month."""
-    index = _index_names(scenario, names := [*_iter_part_names(scenario)])
-    for day, english, chinese in zip(WEEKDAYS, _DAY_NAMES, "一二三四五六日", strict=True):
-        index = dict.fromkeys((day, english, f"{english}s", f"周{chinese}"), day) | index
-    simple = _simplify(words)
-    if name := index.get(simple) or index.get(re.sub(r"^the | customers$|客户$", "", simple)):
-        return name
-    if time := re.fullmatch(r"(\d\d?) (\d\d)", simple):
-        return f"{int(time[1]):02}:{int(time[2]) // 30 * 30:02}"
-    if month := re.fullmatch(r"(?:month|第) ?(\d+) ?个?月?", simple):
-        return f"month {int(month[1])}"
-    hint = suggest_name(simple, names) or lazy_format("name a step, segment, need, channel or staff group")
-    raise InputError.at("ask", "no part of the map has this name", words, hint)
+def _build_question(scenario: Scenario, figure: str, part: str = "", name: str = "") -> Question:
+    meaning, word = look_up_figure(figure, scenario), simplify(part)
+    assert meaning is not None
+    if word and word not in _PART_BY_WORD:
+        known = ", ".join(name_parts("en" if f"{figure}{part}".isascii() else "zh").values())
+        raise InputError.at("ask", "no breakdown has this name", word, lazy_format("known: {}", known))
+    part = _PART_BY_WORD.get(word, "")
+    dimension = _DIMENSION_BY_WORD.get(word) or _DIMENSION_BY_WORD.get(part, part)
+    records = RecordQuestion(meaning.measure, meaning.statistic, dimension, None, meaning.is_of_calls)
+    if name:
+        name, kind, is_kind_stated = find_place(name, scenario)
+        part = kind * is_kind_stated
+        records = records._replace(only=(kind, f"{name[:3]}00" if kind == "hour" else name))
+    is_known = meaning.measure and (records.only[0] if records.only else dimension or "month") in DIMENSIONS
+    return Question(
+        meaning.figures,
+        part,
+        name,
+        meaning.is_of_calls,
+        figure_words=figure.strip(),
+        measure=meaning.measure,
+        of_records=records if is_known and records.find_table() else None,
+    )
 
 
 def _add_number(question: Question, words: str) -> Question:

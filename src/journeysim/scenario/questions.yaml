@@ -78,5 +78,20 @@
 - {en: [margin], zh: [客户利润], figures: [margin_per_year]}
 - {en: [profit], zh: [利润], figures: [net_value_per_year, net_value_per_day]}
 - {en: [cost, costs, saving, savings], zh: [成本, 费用], figures: [extra_cost_per_year, one_off_cost, cost_per_year]}
-- {en: [npv, net present value], zh: [三年净收益, 净收益, 净现值], figures: [worth_3_years]}
-- {en: [break-even, payback], zh: [回本, 保本, 盈亏平衡], figures: [break_even_month]}
+- en: [npv, net present value, 80% range, min to max, "NPV: needs margin_per_year"]
+  zh: [三年净收益, 净收益, 净现值, 80% 区间, 最低至最高, 净收益：需填 margin_per_year]
+  figures: [worth_3_years]
+- en: [break-even, payback, pays back in year (extrapolated), falls behind in year (extrapolated)]
+  zh: [回本, 保本, 盈亏平衡, 第几个月盈亏平衡, 第几年回本（外推）, 第几年转亏（外推）]
+  figures: [break_even_month]
+- {en: [extra cost, saving a year], zh: [每年增加成本, 每年节省], figures: [extra_cost_per_year]}
+- {en: [one-off cost, one-off saving], zh: [一次性成本, 一次性节省], figures: [one_off_cost]}
+- {en: [net gain, net loss], zh: [净增收益, 每年净损失], figures: [net_gain_per_year]}
+- en: [outcome value gained, outcome value lost]
+  zh: [每年业务价值增加, 每年业务价值减少]
+  figures: [extra_value_per_year]
+- en: [hours freed, hours freed a year (no cash saving)]
+  zh: [腾出工时, 每年腾出工时（非现金节省）]
+  figures: [freed_hours_per_year]
+- {en: [customers kept, kept (word of mouth's part)], zh: [留住的客户数, 留住（其中因口碑）], figures: [customers_kept]}
+- {en: [customers won, won (word of mouth's part)], zh: [新增的客户数, 新增（其中因口碑）], figures: [customers_won]}

@@ -4,10 +4,10 @@ import json
 import math
 import re
 from dataclasses import replace
-from functools import cache
 
 import pytest
 from tests.support.answers import read_table, read_verdict
+from tests.support.ferry import FERRY, GRID, learn, simulate
 from tests.support.synthetic_runs import make_run
 
 import journeysim
@@ -16,34 +16,11 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 from journeysim.metric_table import FIGURES
-from journeysim.scenario.questions import PARTS, ask_scenario, list_vocabulary, read_questions
+from journeysim.scenario.question_words import list_vocabulary
+from journeysim.scenario.questions import PARTS, ask_scenario, parse_question, read_questions
 from journeysim.scenario.scenario_loader import parse_scenario
 
-FERRY = """
-scenario: Ferry office
-replications: 6
-days: 5
-target_wait: 1 min
-journey:
-  journey: Ferry office
-  currency: EUR
-  arrivals: 80 per hour
-  patience: 3 min
-  segments: {islanders: {share: 0.3}, tourists: {share: 0.7}}
-  needs: {book: {share: 0.75, start: web}, change: {share: 0.25, start: line}}
-  staff: {agents: {count: 2, cost_per_hour: 20}}
-  touchpoints:
-    web: {channel: app, service_time: 2 min}
-    line: {channel: phone, served_by: agents, service_time: 6 min}
-labels: {zh: {names: {islanders: 岛民}}}
-"""
-GRID = "grid: {staff.agents.count: [3, 4, 5]}\n"
 LEVEL = "wait_within_target_fraction"
-
-
-@cache
-def simulate(text=FERRY):
-    return journeysim.run(parse_scenario(text), jobs=1, steps=False, progress=None)
 
 
 def parse(text):
@@ -78,7 +55,9 @@ def test_grammar(text, figure, rest):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("longest wait", "did you mean p90 wait?"),
+        ("longest wait at most 5 min", "ask for longest wait without the target"),
+        ("satisfaction by wait at least 80%", "only the figures that a run stores can have a target"),
+        ("longest satisfaction", "no figure has this name"),
         ("answered within 20 s", "write target_wait: 20 s"),
         ("wiat", "did you mean wait?"),
         ("complaint rate", "no figure has this name"),
@@ -93,6 +72,32 @@ def test_grammar(text, figure, rest):
 def test_a_question_that_could_swap_the_figure_is_refused_at_its_line(text, said):
     with pytest.raises(journeysim.InputError, match=f":1:6: ask: .*{re.escape(said)}"):
         parse_scenario(f"ask: {text}{FERRY}")
+
+
+@pytest.mark.parametrize(
+    ("text", "name", "target"),
+    [
+        ("wait for over 65", "over 65", ""),
+        ("wait for over 65 over 5 min", "over 65", 5),
+        ("wait for under 30 at most 5 min", "under 30", 5),
+        ("wait at hand over card", "hand over card", ""),
+        ("wait for a callback at pay by card", "pay by card", ""),
+        ("wait for <18", "<18", ""),
+        ("wait for >18 < 2 min", ">18", 2),
+        ("至少65岁的客户的等候不超过2分钟", "over 65", 2),
+        ("nps over 65", "", 65),
+    ],
+)
+def test_the_names_of_the_map_outrank_the_grammar(text, name, target):
+    names = "{under 30: {share: 0.3}, over 65: {share: 0.3}, <18: {share: 0.2}, '>18': {share: 0.2}}"
+    steps = "    hand over card: {service_time: 1 min}\n    pay by card: {service_time: 1 min}\n"
+    scenario = (
+        FERRY.replace("{islanders: {share: 0.3}, tourists: {share: 0.7}}", names)
+        .replace("islanders: 岛民", "over 65: 至少65岁的客户")
+        .replace("2 min}\n", f"2 min, next: {{hand over card: 50%, pay by card: 50%}}}}\n{steps}")
+    )
+    question = parse_question(text, parse_scenario(scenario))
+    assert (question.name, question.target) == (name, target)
 
 
 def test_each_word_has_one_meaning():
@@ -176,10 +181,43 @@ def test_a_rule_for_one_segment_shows_the_other():
     assert {f'mean wait among "{name}", min' for name in ("islanders", "tourists")} <= {*table}
 
 
-def test_a_figure_that_the_run_lacks_leaves_the_usual_answer():
+def test_a_figure_that_the_run_lacks_is_refused_before_the_usual_answer():
     asked = simulate().ask("churn")
-    assert read_verdict(asked) == read_verdict(simulate())
-    assert asked.recommendation["main_notes"][0].endswith("That figure needs a market.")
+    refusal = 'This run cannot answer "churn". That figure needs a market. The nearest that it can is'
+    assert read_verdict(asked) == f'{refusal} "satisfaction". {read_verdict(simulate())}'
+    assert format_answer(asked, in_full=True).splitlines()[2].startswith("This run cannot answer")
+
+
+def test_a_breakdown_opens_with_today_and_the_total_and_then_gives_the_change():
+    run = simulate(FERRY + GRID).ask("satisfaction by need")
+    needs, total = run.baseline.by("need"), run["Today"]["good_visits_fraction"]
+    worst = needs["change"]["good_visits_fraction"].mean
+    today, change = read_verdict(run).split(". ")[:2]
+    assert today.startswith(
+        f'With "Today", the share of satisfied visits is lowest in the "change" journey ({worst:.0%})'
+    )
+    assert today.endswith(f"against {total:.0%} overall")
+    assert re.match(rf'With ". agents", it rises from {worst:.0%} to \d+% in the "change" journey', change)
+
+
+def test_the_largest_part_leads_a_number_of_things():
+    assert re.match(
+        r'.* is highest among "tourists" .*, out of \d+\.', read_verdict(simulate().ask("visits by segment"))
+    )
+
+
+def test_every_half_hour_is_shown_in_its_order():
+    run = simulate().ask("wait by hour")
+    times = re.findall(r"mean wait around (\d\d:\d\d)", format_answer(run))
+    assert times == [*run.half_hours.values()]
+    assert len(times) > 12
+
+
+def test_a_filter_is_kept_where_the_stored_parts_allow_it():
+    rows = build_short_answer(simulate().ask("calls by step")).rows
+    assert [row.key.name for row in rows if row.is_asked] == ["line"]
+    assert "meets the target" in read_verdict(simulate().ask("hang-ups by segment at most 90%"))
+    assert read_verdict(simulate().ask("calls by segment at most 900")).startswith("This run cannot answer")
 
 
 @pytest.mark.slow
@@ -206,11 +244,13 @@ def test_every_figure_and_part_keeps_within_the_budget(language, options):
     text = FERRY.replace("days: 5", market).replace("  patience", "  margin_per_year: 90\n  patience")
     run, words = simulate(text + options), [entry[language][0] for entry in list_vocabulary()]
     words += [f"{figure} by {part}" for figure in ("wait", "leavers") for part in PARTS]
+    learn(run, words)
     for pair in zip(words[::2], words[1::2], strict=False):
         with use_language(language):
             asked = run.ask(*pair)
-            verdict, answer = build_short_answer(asked).verdict, format_answer(asked)
-        assert len(verdict) <= 2
+            short, answer = build_short_answer(asked), format_answer(asked)
+        # Refusals come before the answer, and all parts in a natural order are shown.
+        assert len(verdict := short.verdict[len(short.absences) :]) <= 2
         assert len(re.sub(r'".*?"', "name", " ".join(verdict)).split()) <= 45
-        assert len(answer.splitlines()) <= 32
+        assert len(answer.splitlines()) <= 32 + max(sum(row.is_asked for row in short.rows) - 7, 0)
         assert not re.search(r"\bnan\b|[{}]", answer)

@@ -1,13 +1,20 @@
-"""The rows that answer a question."""
+"""The rows of stored metrics that answer a question."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer.estimates.comparison import BACKLOG, SATISFIED_CASES, SATISFIED_VISITS
+from journeysim.answer.estimates.comparison import BACKLOG, SATISFIED_CASES, SATISFIED_VISITS, VOLUME
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.estimates.rows import Row, get_scope, has_figures, list_places, read_row
+from journeysim.answer.estimates.rows import (
+    Row,
+    get_scope,
+    has_figures,
+    list_places,
+    read_exact_row,
+    read_row,
+)
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.journey.schema.model import PHONE_CHANNELS
 from journeysim.metric_table import FIGURES
@@ -22,9 +29,13 @@ def find_rows(card: Scorecard, question: Question) -> list[Row]:
     unused = {SATISFIED_VISITS, SATISFIED_CASES} - {card.satisfaction_metric}
     figures = sorted(question.figures, key=unused.__contains__)
     has_minutes = any(FIGURES[name].unit == "minutes" for name in figures)
-    for places in _list_choices(card, question):
+    read_one = read_exact_row if question.is_exact else read_row
+    for places in _list_choices(card, question) if figures else ():
         for figure in figures:
-            read = (read_row(card, place._replace(metric=figure), is_asked=True) for place in places)
+            read = (
+                read_one(card, place._replace(metric=figure), is_asked=not question.is_label)
+                for place in places
+            )
             rows = [*filter(has_figures, read)]
             is_long = any(level >= _MIN_DAYS for row in rows for level in row.levels.values())
             if rows and (is_long or not has_minutes or FIGURES[figure].unit != "days"):
@@ -35,8 +46,10 @@ def find_rows(card: Scorecard, question: Question) -> list[Row]:
 def _list_choices(card: Scorecard, question: Question) -> Iterator[Sequence[MetricKey]]:
     """Yield the sets of places that a question can mean, the likeliest first."""
     places = list_places(card)
+    if question.is_of_calls and (question.part or question.name) and not _counts_only_calls(card, question):
+        places = _select_calls(card, places)
     if question.name:
-        places = [each for each in places if question.name in (_get_own_name(each), each.name)]
+        places = [each for each in places if question.name in _list_names(each)]
     elif not question.part:
         yield from _list_concerned_places(card, question, places)
         if question.is_of_calls:
@@ -44,13 +57,37 @@ def _list_choices(card: Scorecard, question: Question) -> Iterator[Sequence[Metr
         yield [MetricKey("all", "", "")]
     # A figure that has no overall value, such as the cost per success, is given for its parts.
     for part in [question.part] if question.part else PARTS:
-        for scopes in PARTS[part].scopes:
+        for scopes in PARTS[part].scopes if part in PARTS else ():
             yield [each for each in places if get_scope(each) in scopes]
 
 
-def _get_own_name(place: MetricKey) -> str:
-    """Return the name of a place without that of its need or branch."""
-    return f"month {place.month}" if place.month else place.name.rpartition(": ")[2]
+def _list_names(place: MetricKey) -> tuple[str, ...]:
+    """Return the names of a place: in full, without its need or branch, and as a built-in name or period."""
+    own = f"month {place.month}" if place.month else place.name.rpartition(": ")[2]
+    days = own.partition(" (")[0] if place.of_some_days else own
+    return place.name, place.name.partition(": ")[2], own, own.replace("_", " "), days
+
+
+def _counts_only_calls(card: Scorecard, question: Question) -> bool:
+    """Return whether a figure covers only the phone, as it may in a map that names no channel."""
+    is_of_queues = question.figures[0] != VOLUME
+    points = (point for each in card.definitions.values() for point in each.journey.touchpoints.values())
+    channels = {point.channel for point in points if point.queue or point.served_by or not is_of_queues}
+    keys = [MetricKey("channel", name, VOLUME) for name in PHONE_CHANNELS & channels]
+    visits = read_row(card, MetricKey("all", "", VOLUME)).levels
+    are_all_calls = any(read_row(card, key).levels == visits for key in keys)
+    return are_all_calls or channels <= PHONE_CHANNELS or channels == {""}
+
+
+def _select_calls(card: Scorecard, places: Sequence[MetricKey]) -> list[MetricKey]:
+    """Return the channels and steps of the phone. The metrics of other places mix calls with other visits."""
+    points = [item for each in card.definitions.values() for item in each.journey.touchpoints.items()]
+    steps = {name for name, point in points if point.channel in PHONE_CHANNELS}
+    steps = steps or {
+        name for name, point in points if not point.channel and (point.queue or point.served_by)
+    }
+    names = {"channel": PHONE_CHANNELS, "touchpoint": steps}
+    return [each for each in places if each.name in names.get(each.scope, ())]
 
 
 def _list_concerned_places(

@@ -53,6 +53,8 @@ class Row:
     samples: Mapping[str, Samples] = field(default_factory=dict)  # by option; a workload has none
     base: str = ""  # as in `MetricEntry`, except that a wait can cover all visits
     extra_decimals: int = 0
+    thin: frozenset[str] = frozenset()  # the options under which the records are too few for a level
+    group: tuple[str, str] | None = None  # the labels of a dimension and its group, if the key has no words
 
     @cached_property
     def decimals(self) -> int:

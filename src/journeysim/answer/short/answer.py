@@ -41,6 +41,12 @@ class ShortAnswer:
     lines: tuple[str, ...]  # YAML to copy
     side_effects: str = ""  # the first note, if it is on side effects; pictures show no other
     kept_notes: tuple[str, ...] = ()  # the last notes, which stay however little room there is
+    absences: tuple[str, ...] = ()  # the verdict's first entries, on questions that the run cannot answer
+
+    @property
+    def title(self) -> str:
+        """The first sentence on the results, for a picture of them."""
+        return self.verdict[len(self.absences)]
 
     @property
     def picture_footer(self) -> str:
@@ -55,6 +61,10 @@ class ShortAnswer:
     def drop_rows(self, spare: float) -> ShortAnswer:
         """Return the answer without the rows whose `AnswerRow.spare` exceeds a number."""
         return replace(self, rows=tuple(row for row in self.rows if row.spare <= spare))
+
+    def tabulate_asked(self) -> DataTable:
+        """Return the table of the rows that were asked for, with all options."""
+        return replace(self, rows=tuple(row for row in self.rows if row.is_asked)).tabulate(self.options)
 
     def tabulate(self, options: Iterable[str]) -> DataTable:
         """Return the table for some options, with the footer as its note.
@@ -105,13 +115,14 @@ def build_short_answer(run: ComparedRun, reader: OutputMedium = "terminal") -> S
     side_effects = write_side_effect_note(run.scenario, ranking.subject)
     kept = tuple(filter(None, (write_note(ranking, kind, reader) for kind in OVERRATED)))
     return ShortAnswer(
-        verdict=(mark_illustration(first, run.scenario.spoken()), *opening.verdict[1:]),
+        verdict=(*opening.absences, mark_illustration(first, run.scenario.spoken()), *opening.verdict[1:]),
         baseline=card.baseline.name,
         options=tuple(option.name for option in card.others),
         shown=tuple(option.name for option in ranking.options),
         rows=opening.rows,
         notes=limit_notes(filter(None, (side_effects, *opening.notes)), kept),
         kept_notes=kept,
+        absences=opening.absences,
         side_effects=side_effects,
         footer=write_footer(ranking, reader),
         lines=card.suggest_outcome_yaml()

@@ -3,24 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from journeysim.answer.decision.target_choice import rank_standings
-from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.comparison import (
     NPV,
     OutputMedium,
 )
 from journeysim.answer.estimates.rows import Row
-from journeysim.answer.short.asked_figures import (
-    MAX_PARTS,
-    describe_break_even,
-    describe_money,
-    describe_rows,
-    order_parts,
-)
+from journeysim.answer.short.asked_figures import describe_break_even, describe_money
+from journeysim.answer.short.asked_parts import MAX_PARTS, describe_reply, select_parts
 from journeysim.answer.short.asked_targets import draft_target_verdicts, sharpen_row
 from journeysim.answer.short.cells import (
     AnswerRow,
@@ -33,14 +27,17 @@ from journeysim.answer.short.clauses import (
 )
 from journeysim.answer.short.notes import MAX_NOTES, write_note
 from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.short.replies import Reply, find_reply
+from journeysim.answer.short.unanswered import explain_absence
 from journeysim.answer.short.verdict import write_choice
 from journeysim.answer.wording.figures import format_need, quote_name
-from journeysim.answer.wording.phrases import HEADLINES, join_all
-from journeysim.language import _, get_language, join_sentences
-from journeysim.metric_table import FIGURES
-from journeysim.scenario.questions import OF_WHOLE_OPTIONS, PARTS, Question
+from journeysim.answer.wording.phrases import HEADLINES
+from journeysim.language import _, translate_name
+from journeysim.scenario.questions import Question
 
 _MAX_FIGURES = 10
+_FIRST_TO_GO = 1000
+"""The `AnswerRow.spare` of the lesser parts of a breakdown, which is above that of any other row."""
 
 
 class Opening(NamedTuple):
@@ -49,58 +46,61 @@ class Opening(NamedTuple):
     verdict: tuple[str, ...]
     rows: tuple[AnswerRow, ...]
     notes: tuple[str, ...]
+    absences: tuple[str, ...] = ()  # on the questions that the run cannot answer
 
 
 def answer_questions(
     ranking: Ranking, questions: Sequence[Question], usual: Opening, reader: OutputMedium
 ) -> Opening:
     """Put the figures first. The usual verdict follows, or becomes a note, unless a target replaces it."""
-    sentences, absences, leading = [], [], list[AnswerRow]()
+    sentences, absences, remarks, leading = [], [], list[str](), list[AnswerRow]()
     standings = rank_standings(ranking.card) if any(each.direction for each in questions) else []
+    attempts = [each for best in standings[:1] for each in best.attempts]
     for question in questions:
-        if question.figures[0] in OF_WHOLE_OPTIONS:
-            text = _describe_whole(ranking, question, usual.rows, reader)
+        if question.is_of_whole_options:
+            reply, text = Reply(), _describe_whole(ranking, question, usual.rows, reader)
         else:
-            rows = order_parts(ranking, find_rows(ranking.card, question))
-            text = describe_rows(ranking, rows)
-            worst = [
-                sharpen_row(each)
-                for best in standings[:1]
-                for each in best.attempts
-                if each.question == question
-            ]
-            shown = [*{row.key: row for row in (*worst, *rows, *worst)}.values()][
-                : MAX_PARTS // len(questions)
-            ]
-            leading += _format_rows(ranking, shown)
+            reply = find_reply(ranking.card, question)
+            text = describe_reply(ranking, reply) if reply.rows else ""
+        worst = [sharpen_row(each) for each in attempts if each.question == question]
+        leading += _format_rows(ranking, select_parts(ranking, reply, worst, MAX_PARTS // len(questions)))
+        remarks += reply.table.describe_notes([*ranking.card.definitions]) if reply.table else []
         if not text:
-            absences.append(_explain_absence(ranking, question))
+            absences.append(explain_absence(ranking.card, question, reply))
         elif not (standings and question.direction):
             sentences.append(text)
     if not (sentences or standings):
-        return usual._replace(notes=(*absences, *usual.notes)[:MAX_NOTES])
+        return usual._replace(absences=(*absences,))
 
     if standings:
         drafts = [[*filter(None, each)] for each in draft_target_verdicts(ranking, standings)]
         first, *rest = next(filter(_fits, drafts), drafts[-1])
         sentences = [first, *sentences, *rest]
     elif ranking.options and (ranking.card.proposals or ranking.months):
-        choice = write_choice(ranking)
-        repeats = any({NPV, "break_even_month"} & {*each.figures} for each in questions)
-        if (repeats or not _fits([*sentences[:1], choice])) and ranking.decision.verdict in HEADLINES:
-            names = {
-                "option": quote_name(ranking.subject),
-                "baseline": quote_name(ranking.card.baseline.name),
-            }
-            choice = finish_sentence(_(HEADLINES[ranking.decision.verdict]).format(**names))
-        sentences.append(choice)
-    count = 2 if _fits(sentences[:2]) else 1
+        sentences.append(_write_choice(ranking, questions, sentences[0]))
+    is_only_choice = len(questions) == 1 and not standings  # which stays, however long the figures are
+    count = 2 if is_only_choice or _fits(sentences[:2]) else 1
     notes = dict.fromkeys(
-        (*absences, *sentences[count:], *(each for each in usual.notes if each not in sentences))
+        (*sentences[count:], *remarks, *(each for each in usual.notes if each not in sentences))
     )
     labels = {row.label: row for row in leading}
+    needed = {row.label for row in usual.rows if not row.spare}
+    asked = (replace(row, spare=row.spare * (row.label not in needed)) for row in labels.values())
     others = (row for row in usual.rows if row.label not in labels)
-    return Opening((*sentences[:count],), (*labels.values(), *others), (*notes,)[:MAX_NOTES])
+    return Opening((*sentences[:count],), (*asked, *others), (*notes,)[:MAX_NOTES], (*absences,))
+
+
+def _write_choice(ranking: Ranking, questions: Sequence[Question], opening: str) -> str:
+    """Return the usual choice, in a few words if it would repeat the opening or make it too long."""
+    choice = write_choice(ranking)
+    repeats = any({NPV, "break_even_month"} & {*each.figures} for each in questions)
+    if (repeats or not _fits([opening, choice])) and ranking.decision.verdict in HEADLINES:
+        headline = _(HEADLINES[ranking.decision.verdict])
+        quote = translate_name if "“" in headline else quote_name  # the Chinese ones have quotation marks
+        return finish_sentence(
+            headline.format(option=quote(ranking.subject), baseline=quote(ranking.card.baseline.name))
+        )
+    return choice
 
 
 def _fits(sentences: Sequence[str]) -> bool:
@@ -108,11 +108,11 @@ def _fits(sentences: Sequence[str]) -> bool:
     return count <= 2 and is_short(sentences, _MAX_FIGURES)
 
 
-def _format_rows(ranking: Ranking, rows: Sequence[Row]) -> Iterator[AnswerRow]:
-    """Yield the rows of a question, with times in their order. A step that needs share names its need."""
+def _format_rows(ranking: Ranking, rows: Mapping[Row, bool]) -> Iterator[AnswerRow]:
+    """Yield the rows that `select_parts` returns. A step that needs share names its need."""
     places = [format_place(row.key) for row in rows]
-    for row in sorted(rows, key=lambda row: (row.key.month, row.key.name * (row.key.scope == "half_hour"))):
-        formatted = replace(format_row(ranking, row), is_asked=True)
+    for row, is_spare in rows.items():
+        formatted = replace(format_row(ranking, row), is_asked=True, spare=_FIRST_TO_GO * is_spare)
         if places.count(format_place(row.key)) > 1:
             need = format_need(row.key.name.partition(": ")[0])
             formatted = replace(
@@ -127,24 +127,3 @@ def _describe_whole(
     if "break_even_month" in question.figures:
         return write_note(ranking, "break_even", reader) or describe_break_even(ranking)
     return describe_money(ranking, question, rows)
-
-
-def _explain_absence(ranking: Ranking, question: Question) -> str:
-    """Say that a run lacks a figure, and in which forms it has it or what it would need."""
-    card, figure = ranking.card, FIGURES[question.figures[0]]
-    whole = question._replace(part="", name="")
-    parts = [name for name in PARTS if find_rows(card, whole._replace(part=name))]
-    if figure.name in OF_WHOLE_OPTIONS and (card.has_market or "cost" in figure.name):
-        hint = _("That figure needs an option, its costs and, for the NPV, margin_per_year.")
-    elif parts:
-        names = [PARTS[name].words[0] if get_language() == "zh" else name for name in parts]
-        hint = _("It has that figure by {parts}.").format(parts=join_all(names))
-    elif find_rows(card, whole):
-        hint = _("It has that figure only as a whole.")
-    elif not card.has_market and (figure.about == "customers" or figure.link in ("retention", "money")):
-        hint = _("That figure needs a market.")
-    else:
-        hint = _("Its map has nothing that this figure measures, or an earlier version saved it.")
-    return join_sentences(
-        [_("This run cannot answer {question}.").format(question=quote_name(question.text)), hint]
-    )

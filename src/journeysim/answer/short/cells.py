@@ -99,7 +99,7 @@ def format_overall(ranking: Ranking, metric: str) -> AnswerRow:
 
 def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
     """Return a row's label, or the subject of a sentence about it."""
-    key, figure, place = row.key, row.figure, format_place(row.key)
+    key, figure, place = row.key, row.figure, locate_row(row) * (as_subject or not row.group)
     if as_subject and ".." in key.name and key.of_some_days:
         place = _(" on the days affected")
     if figure.is_total and not key.month:
@@ -111,6 +111,10 @@ def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
         months=format_months(key.month or ranking.months),
         year=format_months(min(ranking.months, MONTHS_PER_YEAR)),
     )
+    if row.group and not as_subject:
+        text = _("{figure} by {dimension}: {group}").format(
+            figure=text, dimension=row.group[0], group=row.group[1]
+        )
     unit = (
         format_currency(ranking.card.currency) if figure.is_money else _("min") * (figure.unit == "minutes")
     )
@@ -149,6 +153,11 @@ def format_months(months: int) -> str:
     return translate_plural("{n} month", "{n} months", months).format(n=months)
 
 
+def locate_row(row: Row) -> str:
+    """Return the words that limit a row to its place, time or group of records."""
+    return _(" for {name}").format(name=quote_name(row.group[1])) if row.group else format_place(row.key)
+
+
 def format_place(key: MetricKey) -> str:
     """Return the words that limit a measure to a place or time, such as ' at "counter"'."""
     if key.month:
@@ -184,7 +193,7 @@ def _format_cell(row: Row, option: str) -> Cell:
     if option in row.rising:
         return Cell(_("rising"))
     if math.isnan(level):
-        return Cell("-")
+        return Cell(_("too few") if option in row.thin else "-")
     if option in row.mixed and row.figure.link == "satisfaction":
         return Cell(_("other mix"), level)
     if row.is_visible(option) and option not in row.clear:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from journeysim.answer.estimates.comparison import BACKLOG
 from journeysim.answer.estimates.rows import Row
 from journeysim.answer.metric_columns import add_full_stop, format_currency
-from journeysim.answer.short.cells import format_figure, format_months, format_place, name_row
+from journeysim.answer.short.cells import format_figure, format_months, locate_row, name_row
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import append_unit, format_amount, format_need, quote_name
 from journeysim.answer.wording.phrases import join_all
@@ -55,10 +55,10 @@ def join_clauses(clauses: Sequence[Clause], *, share_subject: bool = False) -> s
     return text
 
 
-def describe_change(ranking: Ranking, row: Row, name: str = "") -> str:
+def describe_change(ranking: Ranking, row: Row) -> str:
     """Describe the subject's change in a row, such as "the mean wait falls from 2.4 to 1.0 min"."""
     return _("{metric} {changes} from {before} to {after}").format(
-        metric=name or name_row(ranking, row, as_subject=True),
+        metric=name_row(ranking, row, as_subject=True),
         changes=_("rises") if row.get_change(ranking.subject) > 0 else _("falls"),
         before=format_figure(row, row.reference),
         after=format_with_unit(ranking, row, row.levels[ranking.subject]),
@@ -109,7 +109,6 @@ def describe_overload(ranking: Ranking) -> Clause | None:
 
 def describe_place(ranking: Ranking, row: Row, option: str) -> str:
     """Return a row's place with an option's level, such as 'at "counter" (2.4 min)'."""
-    place = format_place(row.key).strip().removesuffix(_(" at {name}").partition("{name}")[2])
-    return _("{name} ({detail})").format(
-        name=place, detail=format_with_unit(ranking, row, row.levels[option])
-    )
+    place = locate_row(row).strip().removesuffix(_(" at {name}").partition("{name}")[2])
+    level = _("rising") if option in row.rising else format_with_unit(ranking, row, row.levels[option])
+    return _("{name} ({detail})").format(name=place, detail=level)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import product, zip_longest
 
 from journeysim.answer.short.answer import ShortAnswer
+from journeysim.answer.short.asked_parts import MAX_PARTS
 from journeysim.answer.short.notes import limit_notes
 from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _, join_sentences, translate_plural
@@ -32,8 +33,9 @@ def lay_out_answer(
     """Return the lines of an answer, with as many options, notes and rows as fit into ``room`` lines.
 
     ``hint`` says where to find the rest. The room is judged at the usual width, so that a narrow terminal
-    loses no note, and it does not include any YAML to copy.
+    loses no note, and it includes neither any YAML to copy nor the extra rows of a long breakdown.
     """
+    room += max(sum(row.is_asked and not row.spare for row in answer.rows) - MAX_PARTS - 1, 0)
     counts = range(len(answer.shown), min(len(answer.shown), 1) - 1, -1)
     legible = [count for count in counts if _is_legible(answer.tabulate(answer.shown[:count]), width)]
     # Rows go first, then the third note, then columns, and the parts of the NPV only as a last resort.

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import math
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV, SUCCESSES
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import MetricKey, judge_differences
-from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
-from journeysim.answer.short.asked_figures import order_parts
+from journeysim.answer.short.asked_parts import describe_today, find_leading_key
 from journeysim.answer.short.cells import format_figure, name_row
 from journeysim.answer.short.clauses import (
     Clause,
@@ -21,10 +20,11 @@ from journeysim.answer.short.clauses import (
     join_clauses,
 )
 from journeysim.answer.short.notes import OVERRATED, limit_notes
+from journeysim.answer.short.replies import find_asked_row, iter_replies
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
 from journeysim.language.illustration import mark_illustration
-from journeysim.scenario.questions import OF_WHOLE_OPTIONS, read_questions
+from journeysim.scenario.questions import read_questions
 from journeysim.statistics import paired_difference
 
 _MAX_VARIANTS = 4
@@ -36,8 +36,7 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     places = {row.key: at for at, row in reversed([*enumerate(first.rows)])}
     results = (*[NPV] * rank_rows(runs[name]).card.uses_npv, CUSTOMERS, SUCCESSES, MEAN_WAIT)
     ranking, questions = rank_rows(runs[name]), read_questions(runs[name].scenario)
-    by_part = (each for each in questions if each.figures[0] not in OF_WHOLE_OPTIONS)
-    asked = [row.key for each in by_part for row in order_parts(ranking, find_rows(ranking.card, each))][:1]
+    asked = [*filter(None, [find_leading_key(ranking)])]
     key = next(filter(places.__contains__, (*asked, *(MetricKey("all", "", each) for each in results))), None)
     added = [
         replace(
@@ -53,33 +52,36 @@ def build_variant_answer(runs: Mapping[str, ComparedRun], conclusion: str, *, ag
     end = 1 + (places[key] if key else 0)
     while first.rows[end:] and first.rows[end].label.startswith(" ") and not asked:
         end += 1
+    absences, first = first.absences, replace(first, verdict=first.verdict[len(first.absences) :])
     verdict = (conclusion, *first.verdict[:agrees])
-    if any(each.direction for each in questions):
-        verdict = (
-            _("Under {variant}: {text}").format(variant=quote_name(name), text=first.verdict[0]),
-            conclusion,
-        )
-    elif asked and first.shown:
-        verdict = (_compare_variants(runs, asked[0]), conclusion)
-    elif questions:
-        verdict = (first.verdict[0], conclusion)
+    is_compared = asked and first.shown and not any(each.direction for each in questions)
+    if is_compared and (compared := _compare_variants(runs, asked[0])):
+        replies = iter_replies(ranking.card)
+        today = [describe_today(ranking, each) for each in replies if len(each.rows) > 1][:1]
+        verdict = (*_name_variant(name, today), compared, conclusion)
+    elif len(questions) > len(absences):
+        verdict = (*_name_variant(name, first.verdict[:1]), conclusion)
     scope = _("Unless a row says otherwise, it shows the variant {variant}.").format(variant=quote_name(name))
+    if first.verdict[0] not in "".join(verdict):
+        verdict = (mark_illustration(verdict[0]), *verdict[1:])
     return replace(
         _merge_notes(first, dict(others)),
-        verdict=verdict
-        if first.verdict[0] in "".join(verdict)
-        else (mark_illustration(verdict[0]), *verdict[1:]),
+        verdict=(*absences, *verdict),
         rows=(*first.rows[:end], *added, *first.rows[end:]),
         footer=(scope, *first.footer),
     )
+
+
+def _name_variant(variant: str, sentences: Sequence[str]) -> list[str]:
+    return [_("Under {variant}: {text}").format(variant=quote_name(variant), text=text) for text in sentences]
 
 
 def _merge_notes(first: ShortAnswer, others: Mapping[str, ShortAnswer]) -> ShortAnswer:
     """Return the first variant's answer with the notes that only other variants have."""
     notes, answers = [*first.notes], (first, *others.values())
     for variant, answer in others.items():
-        own = (note for note in answer.notes if note not in first.notes)
-        notes += [_("Under {variant}: {text}").format(variant=quote_name(variant), text=note) for note in own]
+        own = [note for note in answer.notes if note not in first.notes]
+        notes += _name_variant(variant, own)
     admitted = tuple(each.side_effects for each in answers if each.side_effects)
     notes.sort(key=lambda note: not note.endswith(admitted))
     kept_by_any = tuple(note for each in answers for note in each.kept_notes)
@@ -93,7 +95,10 @@ def _compare_variants(runs: Mapping[str, ComparedRun], key: MetricKey) -> str:
     rankings = {name: rank_rows(runs[name]) for name in [*runs][:_MAX_VARIANTS]}
     ranking = next(iter(rankings.values()))
     subject, baseline = ranking.subject, ranking.card.baseline.name
-    rows = {name: read_row(each.card, key, is_asked=True) for name, each in rankings.items()}
+    found = {name: find_asked_row(each.card, key) for name, each in rankings.items()}
+    rows = {name: row for name, row in found.items() if row and not math.isnan(row.reference)}
+    if not rows:
+        return ""
     changes = [
         _("goes from {before} to {after} under {variant}").format(
             before=format_figure(row, row.reference),

@@ -14,10 +14,12 @@ from dataclasses import replace
 from rich.cells import cell_len
 
 from journeysim.answer.decision.decide import decide
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.remarks import warn_few_replications
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer, lay_out_in_full
+from journeysim.answer.short.replies import choose_records
 from journeysim.answer.tables.details import list_findings, list_remarks
 from journeysim.errors import format_command, format_report_hint
 from journeysim.language import (
@@ -27,6 +29,7 @@ from journeysim.language import (
     translate_name,
 )
 from journeysim.running.store import EARLIER_VERSION_NOTE
+from journeysim.scenario.questions import read_questions
 from journeysim.utils.text_tables import (
     COLUMN_GAP,
     DEFAULT_WIDTH,
@@ -93,7 +96,11 @@ def format_preliminary_answer(run: Run, width: int, max_lines: int) -> str:
     first = _("Preliminary answer after {n} of {asked} simulations. It may still change.").format(
         n=run.scenario.replications, asked=run.asked
     )
-    answer = build_short_answer(run)
+    # The records are replayed once, when all replications are known.
+    stored = (
+        each.text for each in read_questions(run.scenario) if not choose_records(get_scorecard(run), each)
+    )
+    answer = build_short_answer(run.ask(*stored))
     notes = answer.notes[: bool(answer.side_effects)]
     answer = replace(answer, notes=notes, kept_notes=(), footer=(), lines=())
     lines = [*wrap_text(first, "", width), "", *lay_out_answer(answer, "", width)]

@@ -25,7 +25,7 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
 
     The text consists of a conclusion and a table, followed by whatever is requested for each variant.
     """
-    if not (request.has_details or request.names) and len(comparison.scenario.options) > 1:
+    if not (request.has_details or request.names) and comparison._has_short_answer:
         return _format_short_answer(comparison, width)
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
     more = [] if request.has_details else [_("full results of each variant: add --details")]
@@ -38,7 +38,7 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
     table = comparison.format_table()
     blocks = [
         format_title(comparison.name, comparison.description, width),
-        format_labelled(answer, [mark_illustration(comparison.write_answer())], indent, width),
+        format_labelled(answer, [mark_illustration(comparison._write_opening())], indent, width),
         [
             *DataTable("", table.head, table.rows).format_lines(width),
             *(line for note in table.notes for line in wrap_text(note, "", width)),

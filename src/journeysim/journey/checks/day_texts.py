@@ -94,7 +94,7 @@ _ORDINAL_TEMPLATES = {
     "rd": gettext_noop("the {n}rd"),
     "th": gettext_noop("the {n}th"),
 }
-_DAY_TERM_DESCRIPTIONS = {
+DAY_TERM_DESCRIPTIONS = {
     "last day": gettext_noop("the last day of the month"),
     "last day or before": gettext_noop("the last working day of the month"),
     "1st or after": gettext_noop("the first working day of the month"),
@@ -110,8 +110,8 @@ def describe_day_term(term: str) -> str:
 
     Custom day names are unchanged.
     """
-    if term in _DAY_TERM_DESCRIPTIONS:
-        return lazy_format(_DAY_TERM_DESCRIPTIONS[term])
+    if term in DAY_TERM_DESCRIPTIONS:
+        return lazy_format(DAY_TERM_DESCRIPTIONS[term])
     match = _DAY_OF_MONTH.fullmatch(term)
     return term if match is None else lazy_format(_ORDINAL_TEMPLATES[match[2]], n=match[1])
 
@@ -136,8 +136,8 @@ def format_days_heading(key: str) -> str:
     names = {day: _(name) for day, name in _WEEKDAY_HEADINGS.items()}
 
     def format_term(term: str) -> str:
-        if term in _DAY_TERM_DESCRIPTIONS:
-            return _(_DAY_TERM_DESCRIPTIONS[term])
+        if term in DAY_TERM_DESCRIPTIONS:
+            return _(DAY_TERM_DESCRIPTIONS[term])
         if match := _DAY_OF_MONTH.fullmatch(term):
             return _("day {n} of the month").format(n=match[1])
         if not is_weekday_term(term):

@@ -157,7 +157,8 @@ def get_drawn_value(cell: Cell) -> float:
 
 def get_least_scale(row: AnswerRow) -> float:
     """Return the shortest axis for a row's levels, on which a trifle looks small."""
-    figure = FIGURES[row.key.metric]
+    if (figure := FIGURES.get(row.key.metric)) is None:  # a figure that only the records have
+        return 0
     if figure.is_share:
         return 100 if figure.better == "more" else 15
     return {"minutes": 2, "count": 10}.get(figure.unit, 1)
@@ -209,10 +210,10 @@ def build_chain_content(run: Run) -> ChainContent:
         drivers, subject = {path.driver.key for path in paths}, ranking.subject
         cause = _choose_cause(ranking, drivers)
     asked = [row for row in answer.rows if row.is_asked and row.key not in {cause.key, *drivers}]
-    asked.sort(key=lambda row: row.cells[subject].text not in answer.verdict[0])
+    asked.sort(key=lambda row: row.cells[subject].text not in answer.title)
     proposals = {each.name for each in ranking.card.proposals}
     return ChainContent(
-        title=answer.verdict[0],
+        title=answer.title,
         footer=answer.picture_footer,
         baseline=answer.baseline,
         option=subject,

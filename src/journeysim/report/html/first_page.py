@@ -17,14 +17,17 @@ from journeysim.answer.metric_columns import add_full_stop, format_money
 from journeysim.answer.recommendation import describe_changes, describe_option, describe_verdict
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
+from journeysim.answer.short.replies import asks_for_curve
 from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.answer.wording.settings import name_setting
-from journeysim.language import _, capitalise, join_sentences, translate_name
+from journeysim.language import _, capitalise, get_language, join_sentences, translate_name
 from journeysim.report.figures.chain import ChainImage, encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
+from journeysim.report.fonts import describe_missing_fonts
 from journeysim.report.html.npv_breakdown import describe_discounting, explain_npv
 from journeysim.report.html.result_picture import ResultPicture, build_result_picture
+from journeysim.report.sheet import encode_svg
 from journeysim.roster.tables import WallRoster, build_wall_roster
 from journeysim.utils.text_tables import DataTable, measure_display_width
 
@@ -46,6 +49,14 @@ class OptionSummary:
 
 
 @dataclass(frozen=True)
+class CurveImage:
+    """The curve by wait, for a web page."""
+
+    source: str  # a data URI
+    alt: str
+
+
+@dataclass(frozen=True)
 class FirstPage:
     """The text, picture and table of the report's first page, and the technical notes that the page omits."""
 
@@ -53,6 +64,7 @@ class FirstPage:
     # The recommendation and its reasons.
     headline: str
     lead: tuple[str, ...]
+    curve: CurveImage | None  # for a figure by wait; the other pictures then move to later pages
     chain: ChainImage | None
     picture: ResultPicture | None  # compares the options; with a chain, it moves to a later page
     table: DataTable  # from `ShortAnswer.tabulate`
@@ -88,6 +100,7 @@ def build_first_page(run: Run) -> FirstPage:
         origin=" · ".join(dict.fromkeys(map(translate_name, (journey.name, run.scenario.name)))),
         headline=_compose_headline(run, decision.option),
         lead=lead,
+        curve=encode_curve(run),
         chain=chain,
         picture=build_result_picture(card, answer.rows, [card.baseline, *drawn], metric)
         if is_compared
@@ -106,6 +119,17 @@ def build_first_page(run: Run) -> FirstPage:
         for spare in (*spares, *[0] * bool(chain))
     ]
     return next((each for each in forms if _count_lines(each) <= _PAGE_LINES), forms[-1])
+
+
+def encode_curve(run: Run) -> CurveImage | None:
+    """Draw the curve by wait if a run asks for it."""
+    if not asks_for_curve(run):
+        return None
+    from journeysim.report.figures.by_wait import describe_curve, plot_by_wait  # which loads the records
+
+    alt = describe_curve(run)
+    font_type = "none" if describe_missing_fonts(alt) else "path"
+    return CurveImage(encode_svg(plot_by_wait(run, language=get_language()), font_type), alt)
 
 
 def _count_lines(page: FirstPage) -> float:

@@ -134,7 +134,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
         _render_table(table.caption, ("variant", "option", *table.head[1:]), rows, text_columns=2),
         *map(_render_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
     )
-    if len(comparison.scenario.options) == 1:
+    if not comparison._has_short_answer:
         return _render_block(
             _render_title(comparison.name), _render_paragraph(comparison.write_answer()), *details
         )

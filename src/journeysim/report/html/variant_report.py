@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
-from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.short.answer import build_short_answer
+from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.journey.yaml.reader import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
+from journeysim.report.html.first_page import encode_curve
 from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs
+from journeysim.report.workbook_cells import convert_cell
 
 if TYPE_CHECKING:
     from xlsxwriter import Workbook
@@ -30,12 +33,15 @@ def render_variant_page(comparison: VariantComparison) -> str:
     rows, variants = iter(table.rows), []
     for name, run in comparison.runs.items():
         _heading, *options = islice(rows, len(run.options) + 1)
+        answer = build_short_answer(run, "page")
         variants.append(
             {
                 "name": translate_name(name),
                 "rows": options,
                 "description": _describe_variant(comparison.changes.get(name, {})),
-                "answer": typeset_minus_signs(join_sentences(recommend_option(run, "page").sentences)),
+                "answer": typeset_minus_signs(join_sentences(answer.verdict)),
+                "asked": answer.tabulate_asked(),
+                "curve": encode_curve(run),
             }
         )
     page = load_template("report/html/variants.html.j2").render(
@@ -76,11 +82,9 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet = book.add_worksheet(_("Answer"))
     sheet.set_column(0, 0, 24, bold)
     sheet.set_column(1, 1, 110, wrapped)
-    lines = [(comparison.name, comparison.description), (_("Answer"), comparison.write_answer())]
-    lines += [
-        (name, join_sentences(recommend_option(run, "page").sentences))
-        for name, run in comparison.runs.items()
-    ]
+    answers = {name: build_short_answer(run, "page") for name, run in comparison.runs.items()}
+    lines = [(comparison.name, comparison.description), (_("Answer"), comparison._write_opening())]
+    lines += [(name, join_sentences(answer.verdict)) for name, answer in answers.items()]
     lines += [(_("Notes"), note) for note in comparison.write_notes()]
     lines.append((_("Based on"), join_sentences(comparison.write_basis())))
     for number, line in enumerate(lines):
@@ -105,3 +109,17 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
         sheet.write_row(number, 3, values, shares if METRICS[metric].unit == "share" else numbers)
     sheet.autofilter(0, 0, comparison.table.height, len(head) - 1)
     sheet.freeze_panes(1, 0)
+    if asked := [(name, row) for name, answer in answers.items() for row in answer.rows if row.is_asked]:
+        _write_asked_sheet(book, asked)
+
+
+def _write_asked_sheet(book: Workbook, asked: Sequence[tuple[str, AnswerRow]]) -> None:
+    """Add a sheet with the rows that were asked for, under each variant."""
+    sheet = book.add_worksheet(_("Asked"))
+    sheet.set_column(0, 1, 48)
+    head = (_("variant"), "", *map(translate_name, asked[0][1].cells))
+    sheet.write_row(0, 0, head, book.add_format({"bold": True}))
+    for number, (variant, row) in enumerate(asked, start=1):
+        sheet.write_row(number, 0, (translate_name(variant), row.label))
+        for column, (value, style) in enumerate(map(convert_cell, row.cells.values()), start=2):
+            sheet.write(number, column, value, book.add_format({"num_format": style, "align": "right"}))

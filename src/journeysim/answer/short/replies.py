@@ -1,0 +1,210 @@
+"""The rows that answer a question: from the stored metrics or, where none answers, from the run's records.
+
+Only a question can lead to a replay, so ``answer/records/`` is imported where it is needed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from journeysim.answer.estimates.asked_rows import find_rows
+from journeysim.answer.estimates.compared_run import ComparedRun
+from journeysim.answer.estimates.results import MetricKey, judge_differences
+from journeysim.answer.estimates.rows import Row, get_scope
+from journeysim.answer.estimates.scorecard import Scorecard, get_scorecard
+from journeysim.errors import InputError
+from journeysim.language import LANGUAGES, get_language
+from journeysim.running.execution import Execution
+from journeysim.scenario.measures import CURVE_QUESTIONS, RecordQuestion
+from journeysim.scenario.questions import Question, name_parts, parse_question, read_questions
+from journeysim.statistics import paired_difference
+from journeysim.utils.units import WEEKDAYS
+
+if TYPE_CHECKING:
+    from journeysim.answer.records.table import RecordTable
+
+_SCOPES = {name: name for name in ("segment", "need", "branch", "channel", "outcome")} | {
+    "step": "touchpoint"
+}
+"""The dimensions of the records whose groups are places of the stored metrics too."""
+
+
+@dataclass(frozen=True)
+class Reply:
+    """The figures for one question."""
+
+    rows: tuple[Row, ...] = ()  # one figure, the parts of a breakdown, or nothing if the run cannot answer
+    total: Row | None = None  # of a breakdown
+    is_ordered: bool = False  # whether the parts are in a natural order
+    shares: Mapping[Row, Mapping[str, float]] = field(default_factory=dict)  # of the records, by option
+    table: RecordTable | None = None  # if the records gave the answer
+    error: InputError | None = None  # why they could not
+
+
+def find_reply(card: Scorecard, question: Question) -> Reply:
+    """Return the figures for a question, for which the run may be simulated again."""
+    if question.direction or (of_records := choose_records(card, question)) is None:
+        return _read_metrics(card, question)
+    from journeysim.answer.records.lookup import find_record_tables
+
+    try:
+        (table,) = find_record_tables(card.run, [of_records])
+    except InputError as error:
+        return Reply(error=error)
+    return Reply() if table.is_empty else _read_table(card, table)
+
+
+def iter_replies(card: Scorecard) -> Iterator[Reply]:
+    """Yield the figures for a run's questions, apart from those of the table's last rows."""
+    questions = read_questions(card.run.scenario)
+    yield from (find_reply(card, each) for each in questions if not each.is_of_whole_options)
+
+
+def find_asked_row(card: Scorecard, key: MetricKey) -> Row | None:
+    """Return the row with a key among those that answer a run's questions."""
+    return next((row for each in iter_replies(card) for row in each.rows if row.key == key), None)
+
+
+def choose_records(card: Scorecard, question: Question) -> RecordQuestion | None:
+    """Return what to ask the records, or None if a stored metric answers or the records cannot."""
+    if question.of_records is None or find_rows(card, question):
+        return None
+    from journeysim.answer.records.lookup import can_answer
+
+    return question.of_records if can_answer(card.run, question.of_records) else None
+
+
+def route_question(run: ComparedRun, text: str) -> RecordQuestion | list[Row]:
+    """Return the question to the records, or the stored rows, for a text. It can raise `InputError`."""
+    card, question = get_scorecard(run), parse_question(text, run.scenario)
+    if found := choose_records(card, question):
+        return found
+    if not (reply := _read_metrics(card, question)).rows:
+        hint = "--ask, or run.ask in Python, offers the nearest question that it can answer"
+        raise InputError.at("ask", "this run cannot answer the question", text, hint)
+    return [*reply.rows, *filter(None, [reply.total])]
+
+
+def asks_for_curve(run: ComparedRun) -> bool:
+    """Return whether a run's questions include a figure by wait, and the curve by wait can be drawn."""
+    card, questions = get_scorecard(run), read_questions(run.scenario)
+    curve = Question((), of_records=CURVE_QUESTIONS[0])
+    by_wait = (each for each in questions if each.part == "wait")
+    return any(find_reply(card, each).rows and find_reply(card, curve).rows for each in by_wait)
+
+
+def compute_asked_tables(run: ComparedRun, execution: Execution | None = None) -> list[RecordTable]:
+    """Return the tables that a run's questions and their curve need. One replay gives all, which are kept."""
+    questions = (each for each in read_questions(run.scenario) if not each.direction)
+    asked = [choose_records(get_scorecard(run), each) for each in questions]
+    if not (wanted := [*filter(None, asked)]):
+        return []
+    from journeysim.answer.records.lookup import find_record_tables, list_curve_questions
+
+    wanted += list_curve_questions(run) if any(each.dimension == "wait" for each in wanted) else []
+    with contextlib.suppress(InputError):  # the answer says why
+        return find_record_tables(run, [*dict.fromkeys(wanted)], execution)
+    return []
+
+
+def save_asked_tables(run: ComparedRun, folder: Path, execution: Execution | None = None) -> None:
+    """Save the tables of a run's questions in its folder, so that reopening it needs no replay."""
+    if tables := compute_asked_tables(run, execution):
+        from journeysim.answer.records.lookup import save_record_tables
+
+        save_record_tables(folder, tables)
+
+
+def _read_metrics(card: Scorecard, question: Question) -> Reply:
+    rows = find_rows(card, question)
+    if len(rows) < 2:
+        return Reply((*rows,))
+    scope = get_scope(rows[0].key)
+    if scope == "half_hour":
+        times = {name: start for start, name in card.run.half_hours.items()}
+        rows.sort(key=lambda row: (times.get(row.key.name, math.inf), row.key.name))
+    rows.sort(key=lambda row: row.key.month)
+    # The figure of the parts comes first, but a step's time has no total besides that of the whole case.
+    whole = question._replace(figures=(rows[0].key.metric, *question.figures), part="", name="")
+    if scope not in ("touchpoint", "channel"):  # other parts are given only if everything is a call
+        whole = whole._replace(is_of_calls=False)
+    totals = [] if question.name else find_rows(card, whole)
+    is_total = len(totals) == 1 and all(row.key != totals[0].key for row in rows)
+    return Reply((*rows,), totals[0] if is_total else None, scope in ("half_hour", "month", "day"))
+
+
+def _read_table(card: Scorecard, table: RecordTable) -> Reply:
+    """Return a table as rows. Its groups are tested together, since some of many differ by chance."""
+    from journeysim.answer.records.table import TOTAL
+
+    options = [option.name for option in card.run.scenario.options]
+    clear = _find_clear(card, table, [TOTAL]) | _find_clear(card, table, [*table.groups])
+    labels, phrases = (dict.fromkeys(LANGUAGES, text) for text in (table.label, table.phrase))
+    figure = replace(table.figure, name=table.metric, labels=labels, phrases=phrases, row=None, subject=None)
+    whole = MetricKey("all", "", table.figure.name)
+    decimals = figure.choose_decimals(
+        table.get(table.baseline, each).value * 100 for each in (*table.groups, TOTAL)
+    )
+    rows, shares = [], {}
+    for group in (*table.groups, TOTAL):
+        cells = {name: table.get(index, group) for index, name in enumerate(options)}
+        levels = {
+            name: math.nan if each.is_thin else each.value * figure.factor for name, each in cells.items()
+        }
+        is_whole = group == TOTAL and not table.reading.only
+        key, words = (
+            (whole._replace(metric=table.metric), None) if is_whole else _locate_group(card, table, group)
+        )
+        row = Row(
+            key,
+            figure,
+            levels,
+            levels[card.baseline.name],
+            frozenset(name for name in options if (name, group) in clear),
+            rising=frozenset(each.name for each in card.options if card.is_rising(each, whole)),
+            samples={name: each.samples for name, each in cells.items()},
+            thin=frozenset(name for name, each in cells.items() if each.is_thin),
+            group=words,
+        )
+        if figure.is_share and not is_whole:  # a fraction of a point says nothing beside the other groups
+            row = replace(row, extra_decimals=decimals - row.decimals)
+        rows.append(row)
+        shares[row] = {name: each.share or 0.0 for name, each in cells.items()}
+    *parts, total = rows
+    return Reply((*parts,), total, table.is_ordered, shares, table) if parts else Reply((total,), table=table)
+
+
+def _find_clear(card: Scorecard, table: RecordTable, groups: list[str]) -> set[tuple[str, str]]:
+    """Return the pairs of an option and a group that differ significantly from the baseline."""
+    indices = {option.name: index for index, option in enumerate(card.run.scenario.options)}
+    pairs = [(option.name, group) for option in card.others for group in groups]
+    differences = [
+        paired_difference(*(table.get_samples(indices[each], group) for each in (name, card.baseline.name)))
+        for name, group in pairs
+    ]
+    return {pair for pair, each in zip(pairs, judge_differences(differences), strict=True) if each.real}
+
+
+def _locate_group(
+    card: Scorecard, table: RecordTable, group: str
+) -> tuple[MetricKey, tuple[str, str] | None]:
+    """Return a group's key and, if no stored metric has such a place, the words of `Row.group`."""
+    dimension, name = table.reading.dimension, table.name_group(group)
+    if table.reading.only:
+        dimension, name = table.reading.only
+        group = name.removeprefix("month ")
+    if dimension == "month" and int(group) <= card.months:
+        return MetricKey("all", "", table.metric, int(group)), None
+    if dimension == "weekday":
+        return MetricKey("day", WEEKDAYS[int(group)] if group.isdigit() else group, table.metric), None
+    if dimension in _SCOPES:
+        return MetricKey(_SCOPES[dimension], group, table.metric), None
+    return MetricKey(dimension.replace(" ", "_"), group, table.metric), (
+        name_parts(get_language())[dimension],
+        name,
+    )

@@ -1,0 +1,87 @@
+"""What an answer says if a run cannot answer a question: why not, and the nearest question that it can."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import chain, product
+
+from journeysim.answer.estimates.asked_rows import find_rows
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.replay import is_of_earlier_version
+from journeysim.answer.short.clauses import finish_sentence
+from journeysim.answer.short.replies import Reply, choose_records
+from journeysim.answer.wording.figures import quote_name
+from journeysim.language import _, get_translations, join_sentences, translate_lazy
+from journeysim.metric_table import FIGURES, MetricEntry
+from journeysim.scenario.measures import MEASURES
+from journeysim.scenario.questions import Question, name_parts, parse_question
+
+_OF_NPV = ("worth_3_years", "break_even_month", "npv_from_costs")
+_LAST_RESORTS = {"en": ("time", "satisfaction", "visits"), "zh": ("用时", "满意率", "业务量")}
+"""The figures that nearly every run has. The first stands in only for a duration."""
+
+
+def explain_absence(card: Scorecard, question: Question, reply: Reply) -> str:
+    """Say that a run cannot answer a question, what it would need, and what it can answer."""
+    candidates = (parse_question(text, card.run.scenario) for text in _iter_neighbours(question))
+    nearest = next((each for each in candidates if _is_answered(card, each, question, reply)), None)
+    sentences = (
+        _("This run cannot answer {question}.").format(question=quote_name(question.text)),
+        _give_reason(card, question, reply, nearest),
+        nearest and _("The nearest that it can is {question}.").format(question=quote_name(nearest.text)),
+    )
+    return join_sentences(filter(None, sentences))
+
+
+def _is_answered(card: Scorecard, question: Question, failed: Question, reply: Reply) -> bool:
+    """Return whether a question is sure to get an answer, and one with several parts if it asks for parts."""
+    if rows := find_rows(card, question):
+        return len(rows) > bool(question.part)
+    may_differ = reply.error or is_of_earlier_version(card.run) or card.run.has_own_rules
+    is_new = failed.direction or question.of_records != failed.of_records
+    return bool(not may_differ and is_new and choose_records(card, question))
+
+
+def _give_reason(card: Scorecard, question: Question, reply: Reply, nearest: Question | None) -> str:
+    if reply.error:
+        problem = reply.error.problems[0]
+        return finish_sentence(_("; ").join(map(translate_lazy, (problem.problem, problem.hint))))
+    figure = _get_figure(question)
+    if question.is_of_whole_options and (card.has_market or figure.name not in _OF_NPV):
+        return _("That figure needs an option, its costs and, for the NPV, margin_per_year.")
+    if question.direction and choose_records(card, question):
+        return _("Only the figures that a run stores can have a target.")
+    needs_market = figure.about == "customers" or figure.link in ("retention", "money")
+    if not card.has_market and (needs_market or (question.of_records and question.of_records.needs_market)):
+        return _("That figure needs a market.")
+    if question.part or question.name or (nearest and nearest.figure_words == question.figure_words):
+        return ""
+    return _("Its map has nothing that this figure measures, or an earlier version saved it.")
+
+
+def _get_figure(question: Question) -> MetricEntry:
+    """Return the stored figure that a question asks for, or the one that its measure is like."""
+    return FIGURES[question.figures[0] if question.figures else MEASURES[question.measure].like]
+
+
+def _iter_neighbours(question: Question) -> Iterator[str]:
+    """Yield questions that differ ever more from one, in its language."""
+    words, figure = question.figure_words, _get_figure(question)
+    language = "en" if words.isascii() else "zh"
+    parts, resorts = name_parts(language), _LAST_RESORTS[language][figure.unit not in ("minutes", "days") :]
+    own = [] if question.is_of_whole_options else [words]
+    kin = [
+        next(word for word in each.words.split(", ") if word.isascii() == words.isascii())
+        for each in MEASURES.values()
+        if FIGURES[each.like].link == figure.link != "journey"
+    ]
+    part = [parts[question.part]] if question.part in parts and not question.name else []
+    steps = (
+        product((*own, *kin), part),
+        product(own, parts.values() if part else ()),
+        product(own, [""]),
+        product(resorts, (*part, "")),
+    )
+    template = get_translations(language).gettext("{figure} by {dimension}")
+    for each, by in chain(*steps):
+        yield template.format(figure=each, dimension=by) if by else each
