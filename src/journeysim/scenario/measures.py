@@ -187,7 +187,7 @@ MEASURES: Mapping[str, Measure] = {
     ),
     "leaving": Measure(
         gettext_noop("leave within {months} months"),
-        "leaving, chance of leaving, 流失概率, 离开概率",
+        "leaving, chance of leaving, leave, 流失概率, 流失的概率, 离开概率",
         (CASES,),
         "customer_id",
         LEAVING,

@@ -93,7 +93,7 @@ _NEAREST = {"revenue|income": "margin", "收入": "客户利润"}
 _OF_QUEUES = r" \(of those who queue\)|排队者中"
 _LABEL_FORMS = {
     r', ?(under ".*"|在“.*”下)$': "",  # the variant
-    r"(,? [a-z]{3}|, ?(分钟|\w?元|英镑|[a-z]{3})) \(.*\)$": r"\1",  # the need of a shared step
+    r" ?\(({names})\)$": "",  # the need or branch of a shared step
     r"(?<!, hours)(?<!天), ?(min|分钟|{currency}|\w?元|英镑)(?= a year$|$)": "",
     r"^(.+ by [^:\"]+|按[^:“]+): ?.+": r"\1",  # one band of a breakdown
     r"^mean wait(.*) \(all visits\)": r"wait_all_mean_min\1",
@@ -209,13 +209,16 @@ def _parse_label(words: str, scenario: Scenario) -> Question:
     """Parse the label of a row, which adds a unit, a period or whom it covers to the figure and its place."""
     currency = re.escape(normalise(scenario.baseline_option.journey.currency) or "min")
     is_label = not re.search(_OF_QUEUES, words)
+    names = "|".join(
+        map(re.escape, index_names(scenario, (place.name for place in iter_map_places(scenario))))
+    )
     for pattern, replacement in _LABEL_FORMS.items():
-        words = re.sub(pattern.replace("{currency}", currency), replacement, words)
+        words = re.sub(pattern.format(currency=currency, names=names), replacement, words)
     words, is_exact = re.subn(_EXACT, "", words)
     market, period = scenario.baseline_option.market, re.search(_HORIZON, words)
     if market and period:
         words, months = words.replace(period[0], ""), int(period[1] or period[2])
-        is_of_a_year = months == 12 and re.search("hear|听到", words)
+        is_of_a_year = months == 12 and re.search("hear|leav|听到|概率", words)
         words += "" if months == market.months or is_of_a_year else f" in month {months}"
     return _parse_with_target(words, words, None, scenario)._replace(
         is_label=is_label, is_exact=bool(is_exact)
@@ -247,7 +250,7 @@ def _iter_splits(words: str) -> Iterator[dict[str, str]]:
     """Yield every way to divide some words into a figure and a part or name."""
     yield from (match.groupdict() for form in _FORMS if (match := re.fullmatch(form, words)))
     for match in re.finditer(_BEFORE_NAME, words):
-        yield {"figure": words[: match.start()], "name": words[match.end() :]}
+        yield {"figure": words[: match.start()], "name": words[match.end() :].strip()}
     for match in re.finditer("(?<=.)的(?=.)", words):
         yield {"figure": words[match.end() :], "name": words[: match.start()]}
 

@@ -100,6 +100,12 @@ def test_the_names_of_the_map_outrank_the_grammar(text, name, target):
     assert (question.name, question.target) == (name, target)
 
 
+def test_a_quoted_name_is_a_step_even_if_a_channel_has_it_too():
+    scenario = parse_scenario(FERRY.replace("channel: phone", "channel: line"))
+    texts = 'mean wait at "line", min', 'mean wait in the "line" channel, min', "wait at line"
+    assert [parse_question(text, scenario).part for text in texts] == ["step", "channel", ""]
+
+
 def test_each_word_has_one_meaning():
     for entry in list_vocabulary():
         assert len({FIGURES[name].sign for name in entry["figures"]} - {0}) <= 1

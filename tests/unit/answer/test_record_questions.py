@@ -3,6 +3,7 @@
 import json
 import re
 import zipfile
+from dataclasses import replace
 from functools import cache
 
 import pytest
@@ -216,6 +217,26 @@ def test_only_a_finished_answer_to_a_question_replays(monkeypatch):
 def test_only_a_figure_by_wait_puts_the_curve_in_the_report():
     assert '<figure class="curve">' in report_html(ask(simulate(), "satisfaction by wait"))
     assert choose_picture(ask(simulate(), "longest wait")) == "chain"
+
+
+def test_a_new_run_that_is_saved_afterwards_keeps_its_table(tmp_path, monkeypatch):
+    asked = ask(simulate(), "longest wait")
+    folder = asked.save(tmp_path)
+    forbid_replay(monkeypatch)
+    assert read_verdict(journeysim.open_run(folder)) == read_verdict(asked)
+
+
+def test_a_new_question_to_an_older_run_that_differs_says_how_to_run_it_again(tmp_path):
+    run = journeysim.open_run(simulate().save(tmp_path))
+    header = json.loads((run.folder / "run.json").read_text(encoding="utf-8"))
+    (run.folder / "run.json").write_text(
+        json.dumps(header | {"results": header["results"] - 1}), encoding="utf-8"
+    )
+    older = replace(run, metrics=run.metrics.with_columns(run.metrics["value"] * 1.01))
+    verdict = read_verdict(older.ask("longest wait"))
+    assert re.match(
+        r'This run cannot answer "longest wait"\. An earlier .* journeysim run .*scenario\.yaml', verdict
+    )
 
 
 def test_variants_answer_from_their_own_records(tmp_path):

@@ -83,11 +83,16 @@ def answer_questions(
     notes = dict.fromkeys(
         (*sentences[count:], *remarks, *(each for each in usual.notes if each not in sentences))
     )
-    labels = {row.label: row for row in leading}
-    needed = {row.label for row in usual.rows if not row.spare}
-    asked = (replace(row, spare=row.spare * (row.label not in needed)) for row in labels.values())
-    others = (row for row in usual.rows if row.label not in labels)
-    return Opening((*sentences[:count],), (*asked, *others), (*notes,)[:MAX_NOTES], (*absences,))
+    rows = _merge_rows(leading, usual.rows)
+    return Opening((*sentences[:count],), rows, (*notes,)[:MAX_NOTES], (*absences,))
+
+
+def _merge_rows(asked: Sequence[AnswerRow], usual: Sequence[AnswerRow]) -> tuple[AnswerRow, ...]:
+    """Return the asked rows, and then the others. One that the usual answer needs cannot be spared."""
+    labels = {row.label: row for row in asked}
+    needed = {row.label for row in usual if not row.spare}
+    first = (replace(row, spare=0) if row.label in needed else row for row in labels.values())
+    return *first, *(row for row in usual if row.label not in labels)
 
 
 def _write_choice(ranking: Ranking, questions: Sequence[Question], opening: str) -> str:

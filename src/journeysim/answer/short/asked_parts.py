@@ -84,8 +84,11 @@ def rank_changes(ranking: Ranking, reply: Reply) -> list[Row]:
 
 def find_leading_key(ranking: Ranking) -> MetricKey | None:
     """Return the key of the one row that stands for a run's questions where there is no room for more."""
-    replies = iter_replies(ranking.card)
-    return next((row.key for each in replies for row in (*rank_changes(ranking, each), *each.rows)), None)
+    for reply in (each for each in iter_replies(ranking.card) if each.rows):
+        first = (*rank_changes(ranking, reply), *reply.rows)[0]
+        # Options move customers between bands, which one band cannot show.
+        return (reply.total if first.group and reply.total else first).key
+    return None
 
 
 def _is_amount(row: Row) -> bool:
@@ -147,7 +150,7 @@ def _test_gap(first: Samples, second: Samples) -> float:
 
 
 def _is_like_parts(ranking: Ranking, reply: Reply, total: Row) -> bool:
-    """Return whether a total needs no name of its own, as that of a year does beside its months."""
+    """Return whether a total needs no name of its own, as that of a case does beside its steps."""
     return _name_whole(ranking, total) == _name_whole(ranking, reply.rows[0])
 
 
@@ -160,6 +163,8 @@ def _add_total(ranking: Ranking, reply: Reply, text: str) -> str:
             _("{parts}, out of {level}") if _is_amount(total) else _("{parts}, against {level} overall")
         )
         return template.format(parts=text, level=level)
+    if total.figure.is_total and reply.rows[0].key.month:
+        return _("{parts}, against {level} a year").format(parts=text, level=level)
     metric = name_row(ranking, total, as_subject=True)
     return _("; ").join([text, _("{metric} is {level}").format(metric=metric, level=level)])
 

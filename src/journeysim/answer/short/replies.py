@@ -67,7 +67,8 @@ def iter_replies(card: Scorecard) -> Iterator[Reply]:
 
 def find_asked_row(card: Scorecard, key: MetricKey) -> Row | None:
     """Return the row with a key among those that answer a run's questions."""
-    return next((row for each in iter_replies(card) for row in each.rows if row.key == key), None)
+    rows = (row for each in iter_replies(card) for row in (*each.rows, each.total))
+    return next((row for row in rows if row and row.key == key), None)
 
 
 def choose_records(card: Scorecard, question: Question) -> RecordQuestion | None:
@@ -139,11 +140,10 @@ def _read_metrics(card: Scorecard, question: Question) -> Reply:
 
 
 def _read_table(card: Scorecard, table: RecordTable) -> Reply:
-    """Return a table as rows. Its groups are tested together, since some of many differ by chance."""
+    """Return a table of the records as rows."""
     from journeysim.answer.records.table import TOTAL
 
     options = [option.name for option in card.run.scenario.options]
-    clear = _find_clear(card, table, [TOTAL]) | _find_clear(card, table, [*table.groups])
     labels, phrases = (dict.fromkeys(LANGUAGES, text) for text in (table.label, table.phrase))
     figure = replace(table.figure, name=table.metric, labels=labels, phrases=phrases, row=None, subject=None)
     whole = MetricKey("all", "", table.figure.name)
@@ -165,7 +165,7 @@ def _read_table(card: Scorecard, table: RecordTable) -> Reply:
             figure,
             levels,
             levels[card.baseline.name],
-            frozenset(name for name in options if (name, group) in clear),
+            _find_clear(card, table, group),
             rising=frozenset(each.name for each in card.options if card.is_rising(each, whole)),
             samples={name: each.samples for name, each in cells.items()},
             thin=frozenset(name for name, each in cells.items() if each.is_thin),
@@ -179,15 +179,13 @@ def _read_table(card: Scorecard, table: RecordTable) -> Reply:
     return Reply((*parts,), total, table.is_ordered, shares, table) if parts else Reply((total,), table=table)
 
 
-def _find_clear(card: Scorecard, table: RecordTable, groups: list[str]) -> set[tuple[str, str]]:
-    """Return the pairs of an option and a group that differ significantly from the baseline."""
-    indices = {option.name: index for index, option in enumerate(card.run.scenario.options)}
-    pairs = [(option.name, group) for option in card.others for group in groups]
-    differences = [
-        paired_difference(*(table.get_samples(indices[each], group) for each in (name, card.baseline.name)))
-        for name, group in pairs
-    ]
-    return {pair for pair, each in zip(pairs, judge_differences(differences), strict=True) if each.real}
+def _find_clear(card: Scorecard, table: RecordTable, group: str) -> frozenset[str]:
+    """Return the options that differ significantly from the baseline in a group."""
+    options = enumerate(card.run.scenario.options)
+    samples = {option.name: table.get_samples(index, group) for index, option in options}
+    usual = samples.pop(card.baseline.name)
+    tests = judge_differences([paired_difference(each, usual) for each in samples.values()])
+    return frozenset(name for name, test in zip(samples, tests, strict=True) if test.real)
 
 
 def _locate_group(

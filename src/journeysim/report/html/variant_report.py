@@ -52,6 +52,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
         answer=join_sentences(
             filter(None, (comparison.write_answer(), comparison._build_short_answer().side_effects))
         ),
+        opening=comparison._write_opening() if comparison.scenario.settings.get("ask") else "",
         table=table,
         notes=comparison.write_notes(),
         variants=variants,
