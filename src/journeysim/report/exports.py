@@ -11,14 +11,16 @@ from datetime import datetime
 from functools import partial
 from itertools import count, groupby, product
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any
 from xml.sax.saxutils import quoteattr
 
 import polars as pl
 
 from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.rows import Row
 from journeysim.answer.names import TableName
 from journeysim.answer.run_result import Run
+from journeysim.answer.short.replies import route_question
 from journeysim.answer.tables.by_name import (
     RECORD_TABLES,
     REPLAYED_TABLES,
@@ -46,6 +48,7 @@ from journeysim.report.event_log import (
     scan_steps,
 )
 from journeysim.roster.tables import build_roster_table
+from journeysim.scenario.measures import RecordQuestion
 from journeysim.scenario.scenario import Option
 from journeysim.tables.csv_files import write_csv
 from journeysim.utils.files import make_folder, replace_atomically
@@ -82,7 +85,7 @@ def export(
     to: str,
     path: str | Path | None = None,
     *,
-    table: TableName | Literal["variants"] | None = None,
+    table: TableName | str | None = None,
     option: str | None = None,
     replication: int | None = None,
     excel: bool = False,
@@ -95,8 +98,8 @@ def export(
     to : the format, one of `FORMATS`.
     path : the output file. By default, the file is named after its content and written to ``exports`` in the
         run's folder.
-    table : for CSV and Parquet, one of `TABLES`. The default is the steps or, for a run with variants, the
-        table that compares the variants.
+    table : for CSV and Parquet, one of `TABLES`, or a question as in `Run.table`. The default is the steps
+        or, for a run with variants, the table that compares the variants.
     option : the option to export. The default is all in a table, and the baseline in a log, journey or
         roster.
     replication : the replication (starting at 1) of an event log, or of a table that is built by simulating
@@ -199,7 +202,13 @@ def _choose_export_path(run: Run | VariantComparison, to: str, path: str | Path 
         return Path(path)
     if run.folder is None:
         raise JourneySimError("path: required for a run that is not saved in a folder")
-    stem = table if to in ("csv", "parquet") else "journey" if to == "mermaid" else "log"
+    stem = (
+        re.sub(r"[^\w-]+", "-", table)
+        if to in ("csv", "parquet")
+        else "journey"
+        if to == "mermaid"
+        else "log"
+    )
     return run.folder / EXPORTS_FOLDER / f"{stem}{FORMATS[to]}"
 
 
@@ -258,11 +267,27 @@ def _stack_variants(
 def select_export_table(
     run: Run, name: str, option: str | None = None, replication: int | None = None
 ) -> pl.LazyFrame:
-    """Return one of a run's `TABLES`; see `export`."""
-    name = check_table_name(name)
+    """Return one of a run's `TABLES`, or the table behind a question; see `export`."""
+    try:
+        name = check_table_name(name)
+    except InputError as unknown:
+        try:
+            question = route_question(run, name)
+        except InputError as unanswered:
+            raise (unknown if re.fullmatch(r"[\w-]*", name, re.ASCII) else unanswered) from None
+        return _keep_option(_tabulate_question(run, question).lazy(), run, option)
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
     return _keep_option(_select_all_options(run, name, replication), run, option)
+
+
+def _tabulate_question(run: Run, question: RecordQuestion | list[Row]) -> pl.DataFrame:
+    from journeysim.answer.records.lookup import find_record_tables  # only questions need these
+    from journeysim.answer.records.table import tabulate_rows
+
+    if isinstance(question, RecordQuestion):
+        return find_record_tables(run, [question])[0].to_frame(run.keys())
+    return tabulate_rows(question, run.scenario.baseline)
 
 
 def _keep_option(table: pl.LazyFrame, run: Run, option: str | None) -> pl.LazyFrame:

@@ -22,7 +22,7 @@ from journeysim.answer.records.groups import Bands, compute_keys, name_group
 from journeysim.answer.records.reading import Reading
 from journeysim.answer.records.replaying import Records
 from journeysim.answer.records.table import TOTAL, Cell, Note, RecordTable
-from journeysim.answer.records.tabulation import IN_RUN, RECENT_MONTHS, look_ahead, number_months
+from journeysim.answer.records.tabulation import CUSTOMER_MONTH, IN_RUN, RECENT_MONTHS, number_months
 from journeysim.language import use_language
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.running.recorded_parts import assign_jackknife_parts
@@ -70,9 +70,22 @@ class Tally:
         most = _MAX_PERCENTILE_SAMPLES if self._quantile else self._scenario.replications
         self._samples = max(self._parts.values(), default=min(self._scenario.replications, most))
 
+    @property
+    def _columns(self) -> set[str]:
+        """The columns that the question may need, because reading the others would take most of its time."""
+        own = self._measure.column, self._measure.column + IN_RUN
+        usual = "date", "month", "segment", "is_call", "unserved", "dropped", "elapsed_days"
+        return {*own, *usual, *(DIMENSIONS[name].column for name in self._reading.question.dimensions)}
+
+    @property
+    def _adjusts_for_segments(self) -> bool:
+        market = self._scenario.baseline_option.market
+        is_mixed = market is not None and len(market.segments) > 1
+        return self._statistic == LEAVING and is_mixed and "segment" not in self._reading.question.dimensions
+
     def add(self, records: Records) -> None:
         """Add the records of one option in one replication."""
-        rows = records.read(self._reading.table)
+        rows = records.read(self._reading.table, self._columns)
         if rows is None:
             return
         if self._statistic == LEAVING:
@@ -89,17 +102,23 @@ class Tally:
         Risks are relative to their replication and segment. Otherwise a segment that is both impatient and
         disloyal would pass for an effect of waiting.
         """
-        months = records.read(MONTHS)
+        months = records.read(MONTHS, ["customer_id", "month", "spell_id", "churn_probability"])
         assert months is not None
-        names = [f"risk {later}" for later in range(self._reading.months)]
-        usual = months["churn_probability"].to_numpy().mean()
-        risks = (look_ahead("churn_probability", later) / usual for later in range(len(names)))
-        ahead = months.select("customer_id", "month", **dict(zip(names, risks, strict=True)))
-        cases = cases.join(ahead, ["customer_id", "month"], maintain_order="left")
-        if "segment" in self._reading.question.dimensions:
-            return cases
-        risk = pl.col(names)
-        return cases.with_columns((risk * risk.mean() / risk.mean().over("segment")).fill_nan(0.0))
+        places = months.select(key=CUSTOMER_MONTH).with_row_index("row")
+        cases = cases.with_columns(key=CUSTOMER_MONTH).join(places, "key", maintain_order="left")
+        risk, spell = (months[name].to_numpy() for name in ("churn_probability", "spell_id"))
+        rows = cases["row"].to_numpy() + np.arange(self._reading.months)[:, None]  # shape (months, cases)
+        is_at_risk = rows < spell.searchsorted(spell, side="right")[rows[0]]
+        risks = risk.take(rows, mode="clip") * is_at_risk / risk.mean()
+        if self._adjusts_for_segments:
+            segment = cases["segment"].rank("dense").to_numpy()
+            for month, counted in zip(risks, is_at_risk, strict=True):
+                by_segment = np.bincount(segment, month) / np.maximum(np.bincount(segment, counted), 1)
+                month[:] *= (month.sum() / max(counted.sum(), 1) / np.maximum(by_segment, 1e-12))[segment]
+        return cases.with_columns(
+            pl.Series(f"risk {later}", month, nan_to_null=True)
+            for later, month in enumerate(np.where(is_at_risk, risks, math.nan))
+        )
 
     def _select(self, rows: pl.DataFrame, replication: int) -> pl.DataFrame:
         """Return the records that count, with their value ``x``, their group and their sample."""
@@ -107,6 +126,9 @@ class Tally:
         if self._statistic == COUNT and column + IN_RUN in rows:
             column += IN_RUN
         rows = rows.with_columns(x=pl.col(column).cast(pl.Float64)).drop_nulls("x")
+        if self._statistic != MEAN and column.startswith("days") and self._reading.table == CASES:
+            # The mean is in calendar days, like the stored one, but a percentile of whole days would jump.
+            rows = rows.with_columns(x="elapsed_days")
         if question.is_of_calls:
             rows = rows.drop_nulls("is_call")
         if question.only:
@@ -119,31 +141,38 @@ class Tally:
         return rows.with_columns(group=group, sample=sample).cast({"group": pl.String})
 
     def _sum(self, rows: pl.DataFrame) -> pl.DataFrame:
-        """Return the sums of one replication. Lists are summed in their order, whatever the threads do."""
-        size = rows.height
-        bins = pl.col("x").round_sig_figs(3) if self._quantile else pl.lit(0.0)
-        rows = rows.select("group", "sample", "x", pl.selectors.starts_with("risk "), bin=bins)
-        rows = pl.concat([rows.with_columns(group=pl.lit(TOTAL)), rows.drop_nulls("group")])
-        lists, x = rows.group_by(_KEYS).agg(pl.all()), pl.col("x").list
-        if self._statistic == LEAVING:
-            risks = (pl.col(f"risk {later}").list for later in range(self._reading.months))
-            sums = [
-                {"bin": later, "total": risk.sum(), "weight": risk.drop_nulls().list.len()}
-                for later, risk in enumerate(risks)
-            ]
-        else:
-            total, weight = {
-                COUNT: (x.sum(), pl.lit(0)),
-                LONGEST: (x.max(), pl.lit(1)),
-                CHURN: ((1 - (1 - x.mean()) ** MONTHS_PER_YEAR) * x.len() / size, x.len() / size),
-            }.get(self._statistic, (x.sum() / size, x.len() / size))
-            sums = [{"total": total, "weight": weight}]
-        return pl.concat(
-            lists.with_columns(**each, records=x.len() * (number == 0))
-            .select(*_SCHEMA)
-            .cast(pl.Schema(_SCHEMA))
-            for number, each in enumerate(sums)
+        """Return the sums of one replication, for each group and for the total."""
+        risks = pl.selectors.starts_with("risk ")
+        bins = pl.col("x").round_sig_figs(3) if self._quantile else 0.0
+        parts = (
+            rows.with_columns(bin=bins)
+            .group_by(_KEYS)
+            .agg(
+                pl.col("x").sum(),
+                risks.sum(),
+                risks.count().name.prefix("at "),
+                records=pl.len(),
+                longest=pl.col("x").max(),
+            )
         )
+        parts = pl.concat([parts.with_columns(group=pl.lit(TOTAL)), parts.drop_nulls("group")])
+        sums = parts.group_by(_KEYS).agg(pl.exclude("longest").sum(), pl.col("longest").max())
+        x, records = pl.col("x"), pl.col("records")
+        share, churn = records / rows.height, 1 - (1 - x / records) ** MONTHS_PER_YEAR
+        if self._statistic == LEAVING:
+            later = range(self._reading.months)
+            sums = sums.with_columns(
+                bin=[*later],
+                total=pl.concat_list(f"risk {month}" for month in later),
+                weight=pl.concat_list(f"at risk {month}" for month in later),
+            ).explode("bin", "total", "weight")
+            sums = sums.with_columns(records * (pl.col("bin") == 0))
+        else:
+            special = {COUNT: (x, 0), LONGEST: ("longest", 1), CHURN: (churn * share, share)}
+            total, weight = special.get(self._statistic, (x / rows.height, share))
+            sums = sums.with_columns(total=total, weight=weight)
+        # The last bits of a sum depend on the order in which the threads finish.
+        return sums.select(*_SCHEMA).cast(pl.Schema(_SCHEMA)).with_columns(pl.col("total").round_sig_figs(11))
 
     def finish(self) -> RecordTable:
         """Return the answer, once the records of all options and replications have been added."""
@@ -161,7 +190,7 @@ class Tally:
             is_rising = self._card.is_rising(
                 self._card.options[number], MetricKey("all", "", DAYS_TO_SUCCESS)
             )
-            if is_rising and (self._reading.table == CASES or self._measure.column == "days"):
+            if is_rising and (self._measure.column.startswith("days") or self._reading.bands.unit == "days"):
                 notes.append(Note("backlog", number))
             cells.append(estimates)
         errors = [self._compute_level_errors(option) for option in sums] if self._statistic == LEAVING else []
@@ -188,7 +217,7 @@ class Tally:
             yield Note("first contact")
         if self._statistic == LONGEST:
             yield Note("longest")
-        if self._statistic == LEAVING and "segment" not in dimensions:
+        if self._adjusts_for_segments:
             yield Note("leaving")
 
     def _estimate(self, option: str, group: str, sums: pl.DataFrame, grouped: int) -> Cell:

@@ -92,7 +92,8 @@ def name_group(dimension: str, bands: Bands, key: str) -> str:
         return PATH_SEPARATOR.join(map(format_need, key.split(PATH_SEPARATOR)))
     number = int(key)
     if bands.edges:
-        others = {NO_QUEUE: _("no queue"), GAVE_UP: _("gave up"), TURNED_AWAY: _("turned away")}
+        gave_up = _("withdrew or gave up") if bands.unit == "days" else _("gave up")
+        others = {NO_QUEUE: _("no queue"), GAVE_UP: gave_up, TURNED_AWAY: _("turned away")}
         return others.get(number) or bands.name(number)
     match dimension:
         case "hour":

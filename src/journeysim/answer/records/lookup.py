@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from journeysim.answer.estimates.compared_run import ComparedRun
-from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.records.estimation import Tally
 from journeysim.answer.records.reading import read_question
 from journeysim.answer.records.replaying import Records, replay_records
@@ -26,7 +26,7 @@ QUESTIONS_FOLDER = "questions"
 
 def can_answer(run: ComparedRun, question: RecordQuestion) -> bool:
     """Return whether a run has the kind of records that a question needs. This simulates nothing."""
-    return read_question(Scorecard(run), question) is not None
+    return read_question(get_scorecard(run), question) is not None
 
 
 def list_curve_questions(run: ComparedRun) -> list[RecordQuestion]:
@@ -84,7 +84,7 @@ def _read_saved_table(run: ComparedRun, question: RecordQuestion) -> RecordTable
 def _compute_tables(
     run: ComparedRun, questions: Sequence[RecordQuestion], execution: Execution | None
 ) -> list[RecordTable]:
-    card, tallies = Scorecard(run), list[Tally]()
+    card, tallies = get_scorecard(run), list[Tally]()
     for question in questions:
         if (reading := read_question(card, question)) is None:
             raise InputError.at(locate_run(run), "this run has no records of this kind", question.measure)

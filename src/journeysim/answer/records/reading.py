@@ -10,8 +10,11 @@ from journeysim.answer.estimates.effects import MEAN_WAIT, P90_WAIT
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.records.groups import Bands
+from journeysim.experience.channels import find_channels
+from journeysim.journey.schema.model import PHONE_CHANNELS
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.scenario.measures import CASES, DIMENSIONS, MEASURES, PER_100, RecordQuestion
+from journeysim.scenario.scenario import list_journeys
 from journeysim.utils.units import MINUTES_PER_DAY
 
 _MIN_DAYS = 0.05
@@ -106,7 +109,12 @@ def _choose_measure(card: Scorecard, question: RecordQuestion) -> str:
 
 def _has_records(card: Scorecard, question: RecordQuestion) -> bool:
     columns = [MEASURES[question.measure].column, *(DIMENSIONS[name].column for name in question.dimensions)]
+    channels = {
+        name.lower() for each in list_journeys(card.run.scenario) for name in find_channels(each).values()
+    }
+    columns += ["is_call"] * question.is_of_calls
     needs = {
+        "is_call": bool(channels & PHONE_CHANNELS) if channels else _has_queues(card),
         "wait_min": _has_queues(card),
         "abandoned": _has_queues(card),
         "is_success": _has(card, "success_fraction"),

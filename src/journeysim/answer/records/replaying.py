@@ -8,7 +8,7 @@ from __future__ import annotations
 import io
 import time
 import zipfile
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 
@@ -49,7 +49,7 @@ class Records:
 
     option: str
     replication: int
-    packed: bytes = field(repr=False)  # a zip archive of Parquet files
+    packed: bytes = field(repr=False)  # a zip archive of Arrow files, which are faster than Parquet
 
     @classmethod
     def pack(
@@ -59,14 +59,19 @@ class Records:
         schema, buffer = {name: METRICS_SCHEMA[name] for name in Metric._fields}, io.BytesIO()
         with zipfile.ZipFile(buffer, "w") as archive:
             for name, table in {**tables, _METRICS: pl.DataFrame([*metrics], schema, orient="row")}.items():
-                table.write_parquet(file := io.BytesIO(), compression="lz4", statistics=False)
+                table.write_ipc(file := io.BytesIO(), compression="lz4")
                 archive.writestr(name, file.getvalue())
         return cls(option, replication, buffer.getvalue())
 
-    def read(self, name: str) -> pl.DataFrame | None:
-        """Return a table, or None if the option lacks it."""
+    def read(self, name: str, columns: Collection[str] | None = None) -> pl.DataFrame | None:
+        """Return a table or those of some columns that it has, or None if the option lacks it."""
         with zipfile.ZipFile(io.BytesIO(self.packed)) as archive:
-            return pl.read_parquet(archive.read(name)) if name in archive.namelist() else None
+            if name not in archive.namelist():
+                return None
+            table = pl.scan_ipc(archive.read(name))
+        return (
+            table.select(pl.selectors.by_name(*columns, require_all=False)) if columns else table
+        ).collect()
 
     def belongs_to(self, run: RunData) -> bool:
         """Return whether the simulation behind the tables gave the results that a run has stored."""

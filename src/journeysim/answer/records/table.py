@@ -12,6 +12,7 @@ import polars as pl
 
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import judge_differences
+from journeysim.answer.estimates.rows import Row
 from journeysim.answer.records.groups import Bands, name_group
 from journeysim.answer.records.reading import Reading
 from journeysim.answer.wording.figures import quote_name
@@ -36,7 +37,7 @@ _NOTES = {
     "first months": gettext_noop("Recent means three months, so the parts leave out the run's first two."),
     "first contact": gettext_noop("A case counts at the time of its first contact."),
     "longest": gettext_noop("The longest is that of a typical simulation, and grows with its length."),
-    "leaving": gettext_noop("The chance of leaving is at the run's overall churn and mix of segments."),
+    "leaving": gettext_noop("The chance of leaving is adjusted for the mix of segments."),
 }
 _FRAME_SCHEMA = {
     "option": pl.String,
@@ -219,6 +220,17 @@ def _read_question(
     measure: str, statistic: str, dimension: str, only: Sequence[str] | None, is_of_calls: bool
 ) -> RecordQuestion:
     return RecordQuestion(measure, statistic, dimension, (only[0], only[1]) if only else None, is_of_calls)
+
+
+def tabulate_rows(rows: Sequence[Row], baseline: str) -> pl.DataFrame:
+    """Return the tidy table of a question that stored metrics answer; see `build_tidy_frame`."""
+    cells = []
+    for option in rows[0].levels:
+        for row in sorted(rows, key=lambda row: not row.key.of_all):
+            samples = row.samples[option].with_values(row.samples[option].values / row.figure.factor)
+            group = f"month {row.key.month}" if row.key.month else row.key.name or "all"
+            cells.append((option, group, Cell(row.levels[option] / row.figure.factor, samples), samples))
+    return build_tidy_frame(cells, baseline, is_share=rows[0].figure.is_share)
 
 
 def build_tidy_frame(

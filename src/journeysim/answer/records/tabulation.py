@@ -10,6 +10,7 @@ from datetime import date
 from enum import IntEnum
 from itertools import compress
 
+import numpy as np
 import polars as pl
 
 from journeysim.experience.channels import NO_CHANNEL, find_channels
@@ -27,7 +28,9 @@ PATH_SEPARATOR = " > "
 IN_RUN = "_in_run"
 """The ending of the columns that count a case's stories and complaints only after the warm-up."""
 
-_CASE = "branch", "case_id"
+CUSTOMER_MONTH = pl.col("customer_id") * 2**16 + pl.col("month")
+"""One number for a customer and a month of a market, which is faster to join by than two."""
+
 _IS_CONTACT = pl.col("kind") == "contact"
 _TALK = {
     "complaints": pl.col("has_complained").cast(pl.Int64),
@@ -49,8 +52,7 @@ def tabulate_branch(
     """Return the tables of a run without a market, from the ledger's history."""
     month = number_months(pl.col("counted_on").clip(upper_bound=last_day), None)
     passages = _describe_passages(history, [journey], month)
-    visits = _gather_visits(passages)
-    return _trim(passages, visits, _gather_cases(passages, visits, [journey], satisfied_score))
+    return _trim(passages, _gather_visits(passages), _gather_cases(passages, [journey], satisfied_score))
 
 
 def tabulate_market(projection: Projection) -> dict[str, pl.DataFrame]:
@@ -66,12 +68,15 @@ def tabulate_market(projection: Projection) -> dict[str, pl.DataFrame]:
     journeys = [each for branch in branches for each in (branch.journey, branch.usual) if each]
     passages = _describe_passages(history, journeys, number_months(pl.col("counted_on"), market))
     visits = _gather_visits(passages)
-    cases = _gather_cases(passages, visits, journeys, satisfied_score)
+    cases = _gather_cases(passages, journeys, satisfied_score)
     cases = _add_talk(cases, pl.concat(map(pl.DataFrame, state.trace.reactions), how="vertical_relaxed"))
     risks = pl.concat(map(pl.DataFrame, state.trace.risks)).with_columns(
         pl.col("segment").replace_strict(dict(enumerate(market.segments)), return_dtype=pl.String)
     )
-    months = _gather_months(risks, passages, visits, satisfied_score, min(RECENT_MONTHS, market.months))
+    bad = passages.select("case", "month", "score", "is_warm_up")
+    bad = bad.filter(pl.col("score") < satisfied_score, ~pl.col("is_warm_up"))
+    bad = bad.with_columns(cases["customer_id"].gather(bad["case"]))  # the rows of a wait name no customer
+    months = _gather_months(risks, bad, visits, min(RECENT_MONTHS, market.months))
     return _trim(passages, visits, cases) | {MONTHS: months}
 
 
@@ -83,6 +88,27 @@ def number_months(day: pl.Expr, market: Market | None) -> pl.Expr:
     return pl.lit(firsts).search_sorted(day, side="right")
 
 
+def _sort_by_case(history: pl.DataFrame) -> pl.DataFrame:
+    """Return the ledger with each case's main line in order, followed by what runs beside it.
+
+    Cases and visits get consecutive numbers, by which polars groups several times faster than by their ids.
+    """
+    if "branch" not in history:
+        history = history.with_columns(branch=pl.lit(None, pl.String))
+    keys = history.select(
+        2 * pl.col("contact") + _IS_CONTACT,  # a wait has the number of the visit after it
+        "parallel",
+        "case_id",
+        pl.col("branch").rank("dense").fill_null(0),
+    )
+    order = np.lexsort([key.to_numpy() for key in keys])
+    changes = [np.diff(key.to_numpy()[order], prepend=-1) != 0 for key in keys]
+    case, visit = (np.any(each, axis=0).cumsum() - 1 for each in (changes[2:], changes))
+    return history.rechunk()[order].with_columns(
+        case=pl.Series(case).set_sorted(), visit=pl.Series(visit).set_sorted()
+    )
+
+
 def _describe_passages(history: pl.DataFrame, journeys: Sequence[Journey], month: pl.Expr) -> pl.DataFrame:
     """Add to the ledger what visits and cases have in common. ``month`` is that of ``counted_on``."""
     channels = {point: name for each in journeys for point, name in find_channels(each).items()}
@@ -92,118 +118,128 @@ def _describe_passages(history: pl.DataFrame, journeys: Sequence[Journey], month
         **dict.fromkeys(("reneged", "balked"), Experience.GAVE_UP.value),
         **dict.fromkeys(("rejected", "closed"), Experience.TURNED_AWAY.value),
     }
-    ending = pl.col("outcome").replace_strict(unserved, default=0, return_dtype=pl.Int8)
-    has_queue = _IS_CONTACT & (pl.col("wait_min").is_not_null() | (ending > 0))
-    if "branch" not in history:
-        history = history.with_columns(branch=pl.lit(None, pl.String))
-    passages = history.with_columns(
+    passages = _sort_by_case(history).with_columns(
         counted_on=pl.when(_IS_CONTACT).then("joined").otherwise("ended").dt.date(),
+        unserved=pl.col("outcome").replace_strict(unserved, default=0, return_dtype=pl.Int8),
+    )
+    has_queue = _IS_CONTACT & (pl.col("wait_min").is_not_null() | (pl.col("unserved") > 0))
+    # A call centre's map need not name a channel, and then every contact with a queue is a call.
+    is_call = _IS_CONTACT & pl.col("place").is_in(_to_list(phones)) if channels else has_queue
+    return passages.with_columns(
         date=pl.col("joined").dt.date(),
         hour=pl.col("joined").dt.hour(),
+        month=month.cast(pl.Int64),
         channel=pl.when(_IS_CONTACT).then(channel),
-        # A map need not name its phone channel, and then every contact with a queue counts as a call.
-        is_call=pl.when(_IS_CONTACT & pl.col("place").is_in(phones) if phones else has_queue).then(True),
-        unserved=pl.when(has_queue).then(ending),
+        is_call=pl.when(is_call).then(1),
+        unserved=pl.when(has_queue).then("unserved"),
         abandoned=pl.when(has_queue).then(pl.col("outcome") == "reneged"),
     )
-    return passages.with_columns(month=month.cast(pl.Int64))
+
+
+def _to_list(names: Sequence[str]) -> pl.Series:
+    return pl.Series(names, dtype=pl.String).implode()  # an empty list would have no type
+
+
+def _merge(passages: pl.DataFrame, key: str, *others: pl.Expr) -> pl.DataFrame:
+    """Merge passages into visits or cases, which take their time and customer from the first."""
+    merged = passages.group_by(key, maintain_order=True).agg(
+        pl.col("branch", "customer_id", "segment", "need", "date", "hour").first(),
+        pl.col("is_call").max(),
+        pl.col("wait_min").sum(),
+        pl.col("wait_min").count().alias("queues"),
+        *others,
+    )
+    return merged.with_columns(pl.when(pl.col("queues") > 0).then("wait_min")).drop("queues")
 
 
 def _gather_visits(passages: pl.DataFrame) -> pl.DataFrame:
-    """Return a row for each visit. Its last queue decides whether it was served, as in the metrics."""
-    visits = (
-        passages.filter(_IS_CONTACT)
-        .group_by(*_CASE, "contact", "parallel", maintain_order=True)
-        .agg(
-            pl.col("customer_id", "segment", "need", "date", "hour", "month").first(),
-            pl.col("is_warm_up", "is_run_out").first(),
-            pl.col("unserved", "abandoned").drop_nulls().last(),
-            pl.col("is_call").max(),
-            pl.col("wait_min").sum(),
-            queues=pl.col("wait_min").count(),
-        )
-    )
-    return visits.with_columns(pl.when(pl.col("queues") > 0).then("wait_min"), one=True)
+    """Return a row for each visit of the run. As in the metrics, its last queue decides if it was served."""
+    rows = passages.filter(_IS_CONTACT, ~pl.col("is_warm_up"), ~pl.col("is_run_out"))
+    last_queue = pl.col("unserved", "abandoned").last(ignore_nulls=True)
+    return _merge(rows, "visit", pl.col("month").first(), last_queue).drop("visit").with_columns(one=True)
 
 
 def _gather_cases(
-    passages: pl.DataFrame, visits: pl.DataFrame, journeys: Sequence[Journey], satisfied_score: float
+    passages: pl.DataFrame, journeys: Sequence[Journey], satisfied_score: float
 ) -> pl.DataFrame:
     """Return a row for each case. Those that END in the run have results, wherever they began.
 
     The cases that begin in the run would lack the slow ones, which are still open at its end.
     """
-    contacts = visits.sort("parallel", "contact", maintain_order=True).group_by(_CASE, maintain_order=True)
-    cases = contacts.agg(
-        pl.col("customer_id", "segment", "need", "date", "hour").first(),
-        pl.col("unserved", "is_call").max(),
-        pl.col("wait_min", "queues").sum(),
-        contacts=(~pl.col("parallel")).sum(),
+    is_main, row = ~pl.col("parallel"), pl.int_range(pl.len())
+    first_row = pl.when(pl.col("case").diff() != 0).then(row).forward_fill().fill_null(0)
+    passages = passages.with_columns(
+        # Slow cases make more status enquiries, whose queues would take the blame for the delay.
+        *(pl.when(is_main).then(name) for name in ("wait_min", "unserved")),
+        contacts=_IS_CONTACT & is_main & (pl.col("visit").diff().fill_null(1) != 0),
+        ending=pl.when(pl.col("case_outcome").is_not_null(), ~pl.col("is_warm_up")).then(row),
+        # Cases with the same steps in the same order have the same sum of these hashes.
+        path=pl.when(is_main, pl.col("kind") != "delay").then(
+            (pl.col("place").hash() + (row - first_row).hash()).hash()
+        ),
     )
-    steps = passages.filter(pl.col("kind") != "delay", ~pl.col("parallel"))
-    paths = steps.sort("contact", _IS_CONTACT, maintain_order=True).group_by(_CASE).agg(path="place")
-    endings = passages.filter(pl.col("case_outcome").is_not_null(), ~pl.col("is_warm_up")).select(
-        *_CASE,
+    sums, extremes = pl.col("contacts", "path").sum(), pl.col("case_id", "unserved", "ending").max()
+    cases = _merge(passages, "case", sums, extremes)
+    endings = passages.select(
         "month",
         outcome="case_outcome",
         days="case_days",
+        elapsed_days=pl.col("case_min") / MINUTES_PER_DAY,
         is_satisfied=pl.col("case_score") >= satisfied_score,
         has_ended=True,
     )
-    for table in (paths, endings):
-        cases = cases.join(table, _CASE, "left", nulls_equal=True, maintain_order="left")
+    cases = cases.hstack(endings.select(pl.all().gather(cases["ending"])))
 
     tracked = [need for each in journeys for need in compress(each.needs, flag_tracked_needs(each))]
     successes = [name for each in journeys for name, end in each.outcomes.items() if end.kind == "success"]
-    outcome, is_tracked = pl.col("outcome"), pl.col("need").is_in(pl.Series(tracked, dtype=str).implode())
-    is_success = pl.when(is_tracked).then(outcome.is_in(pl.Series(successes, dtype=str).implode()))
-    return cases.with_columns(
-        pl.when(pl.col("queues") > 0).then("wait_min"),
-        pl.when("has_ended").then(pl.col("path").list.join(PATH_SEPARATOR)),
+    outcome, is_tracked = pl.col("outcome"), pl.col("need").is_in(_to_list(tracked))
+    is_success = pl.when(is_tracked).then(outcome.is_in(_to_list(successes)))
+    has_withdrawn = pl.when(outcome == "withdrawn").then(Experience.GAVE_UP.value)
+    return cases.drop("case", "ending").with_columns(
+        pl.when("has_ended").then(_spell_out_paths(passages, cases)),
         pl.when("has_ended").then("contacts"),
         is_success=is_success,
         days_to_success=pl.when(is_success).then("days"),
         days_to_close=pl.when(is_tracked | (not tracked)).then("days"),
-        dropped=pl.when(outcome == "withdrawn")
-        .then(Experience.GAVE_UP.value)
-        .when(outcome == "unserved")
-        .then("unserved"),
+        dropped=has_withdrawn.when(outcome == "unserved").then("unserved"),
     )
+
+
+def _spell_out_paths(passages: pl.DataFrame, cases: pl.DataFrame) -> pl.Expr:
+    """Return the text of each ``path``, which is a hash. One case of each is enough to read it from."""
+    examples = cases.select("case", "path").unique("path")
+    steps = passages.select("case", "place", "path").drop_nulls("path").drop("path")
+    paths = steps.join(examples, "case", maintain_order="left").group_by("path")
+    texts = paths.agg(pl.col("place").str.join(PATH_SEPARATOR))
+    return pl.col("path").replace_strict(texts["path"], texts["place"], default=None, return_dtype=pl.String)
 
 
 def _add_talk(cases: pl.DataFrame, reactions: pl.DataFrame) -> pl.DataFrame:
     """Add all the talk about each finished case, and the talk during the run about any case."""
     in_run = {name + IN_RUN: count * ~pl.col("is_warm_up") for name, count in _TALK.items()}
-    talk = reactions.group_by("case_id", "customer_id").agg(
-        **{name: count.sum() for name, count in (_TALK | in_run).items()}
-    )
-    return cases.join(talk, ["case_id", "customer_id"], "left", maintain_order="left").with_columns(
+    key = pl.col("case_id").hash() + pl.col("customer_id").hash(1)  # branches can share a ``case_id``
+    talk = reactions.select(key=key, **_TALK, **in_run).group_by("key").sum()
+    cases = cases.with_columns(key=key).join(talk, "key", "left", maintain_order="left").drop("key")
+    return cases.with_columns(
         pl.col(*in_run).fill_null(0),
         *(pl.when("has_ended").then(pl.col(each).fill_null(0)) for each in _TALK),
     )
 
 
 def _gather_months(
-    risks: pl.DataFrame, passages: pl.DataFrame, visits: pl.DataFrame, satisfied_score: float, window: int
+    risks: pl.DataFrame, bad_ratings: pl.DataFrame, visits: pl.DataFrame, window: int
 ) -> pl.DataFrame:
-    """Return a row for each customer and month; see `Run.customer_months`."""
-    keys = ["customer_id", "month"]
-    waits = (
-        visits.filter(~pl.col("is_warm_up"))
-        .group_by(keys)
-        .agg(
-            visits=pl.len(),
-            wait_mean_min=pl.col("wait_min").mean(),
-            wait_max_min=pl.col("wait_min").max(),
-            gave_up=(pl.col("unserved") == Experience.GAVE_UP.value).sum(),
-            worst=pl.col("unserved").max(),
-        )
+    """Return a row for each customer and month, in this order; see `Run.customer_months`."""
+    waits = visits.group_by(key=CUSTOMER_MONTH).agg(
+        visits=pl.len(),
+        wait_mean_min=pl.col("wait_min").mean(),
+        wait_max_min=pl.col("wait_min").max(),
+        gave_up=(pl.col("unserved") == Experience.GAVE_UP.value).sum(),
+        worst=pl.col("unserved").max(),
     )
-    ratings = passages.with_columns(pl.col("customer_id").max().over(_CASE)).filter(~pl.col("is_warm_up"))
-    ratings = ratings.group_by(keys).agg(dissatisfied=(pl.col("score") < satisfied_score).sum())
-    months = risks.sort(keys)
-    for table in (waits, ratings):
-        months = months.join(table, keys, "left", maintain_order="left")
+    months = risks.with_columns(key=CUSTOMER_MONTH).sort("key")
+    for table in (waits, bad_ratings.group_by(key=CUSTOMER_MONTH).agg(dissatisfied=pl.len())):
+        months = months.join(table, "key", "left", maintain_order="left")
     # A departure ends a spell, because the id of a customer who has died passes to a newcomer.
     begins = (pl.col("customer_id").diff() != 0) | pl.col("churned").shift()
     months = months.with_columns(
@@ -215,7 +251,7 @@ def _gather_months(
             (pl.col("dissatisfied") > 0) * Experience.DISSATISFIED.value,
         ),
     )
-    worst = pl.max_horizontal(Experience.NO_VISIT.value, *(look_ahead("worst", -k) for k in range(window)))
+    worst = pl.max_horizontal(Experience.NO_VISIT.value, *(_look_back("worst", k) for k in range(window)))
     return months.select(
         "spell_id", "customer_id", "segment", "month", "start", (pl.col("start") + 1).alias("stop"), "visits",
         "wait_mean_min", "wait_max_min", "gave_up", "dissatisfied",
@@ -224,26 +260,21 @@ def _gather_months(
     )  # fmt: skip
 
 
-def look_ahead(column: str, months: int) -> pl.Expr:
-    """Return a column of the customer-months as it is some months later in the same spell, or null."""
-    is_same_spell = pl.col("spell_id").shift(-months) == pl.col("spell_id")
-    return pl.when(is_same_spell).then(pl.col(column).shift(-months))
+def _look_back(column: str, months: int) -> pl.Expr:
+    """Return a column of the customer-months as it was some months earlier in the same spell, or null."""
+    return pl.when(pl.col("spell_id").shift(months) == pl.col("spell_id")).then(pl.col(column).shift(months))
 
 
 def _trim(passages: pl.DataFrame, visits: pl.DataFrame, cases: pl.DataFrame) -> dict[str, pl.DataFrame]:
     """Return the records of the run itself. The days after a replayed log only finish its cases."""
-    shared = "branch", "segment", "need", "date", "hour", "month", "is_call", "unserved"
-    steps = passages.filter(~pl.col("is_warm_up"), pl.col("ended").is_not_null()).select(
-        *shared,
-        "place",
-        "channel",
+    steps = passages.select(
+        "branch", "segment", "need", "date", "hour", "month", "is_call", "unserved", "place", "channel",
         *(pl.when(~pl.col("is_run_out")).then(name) for name in ("wait_min", "abandoned")),
         days=(pl.col("ended") - pl.col("joined")).dt.total_seconds() / (60 * MINUTES_PER_DAY),
-    )
-    visits = visits.filter(~pl.col("is_warm_up"), ~pl.col("is_run_out"))
+    ).filter(~passages["is_warm_up"], pl.col("days").is_not_null())  # fmt: skip
     was_told = pl.sum_horizontal(0, pl.selectors.ends_with(IN_RUN)) > 0
     return {
-        VISITS: visits.select(*shared, "wait_min", "abandoned", "one"),
-        CASES: cases.filter(pl.col("has_ended") | was_told).drop("case_id", "queues"),
+        VISITS: visits.drop("customer_id"),
+        CASES: cases.filter(pl.col("has_ended") | was_told).drop("case_id"),
         STEPS: steps,
     }

@@ -38,13 +38,15 @@ def plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | None
         The run must be simulated again for this figure, and that gives other results.
     """
     tables = _find_tables(run)
-    with use_language(choose_language(run, language)), open_figure(describe_curve(run), 3.5, ax) as figure:
+    titled = tables if ax is None else tables[:1]  # the caller's axes have room for one finding
+    with use_language(choose_language(run, language)), open_figure(_state_finding(titled), 3.5, ax) as figure:
         panels = create_panels(figure, len(tables), 3, share_x=False, share_y=False)
         for axes, table in zip(panels, tables, strict=True):
             _draw_panel(axes, table, tables[0])
         assumed = _("The curve shows the model's assumptions, not measurements.")
         if ax is None:
-            note = wrap_label(join_sentences([assumed, *_list_remarks(run, tables)]), 122, lines=4)
+            figure.set_layout_engine("constrained", wspace=0.06)
+            note = wrap_label(join_sentences([assumed, *_list_remarks(run, tables)]), 114, lines=4)
             figure.supxlabel(note, x=0.01, ha="left", fontsize=8, color="#555555")
         else:
             panels[0].set_xlabel(f"{panels[0].get_xlabel()}\n{wrap_label(assumed, 36)}")
@@ -52,15 +54,24 @@ def plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | None
 
 
 def describe_curve(run: Run) -> str:
-    """Return the curve's finding in the current language. It claims only what chance cannot explain."""
-    satisfaction, *others = _find_tables(run)
-    *shorter, last = _list_drawn_bands(satisfaction) or [""]
+    """Return the curve's title in the current language."""
+    return _state_finding(_find_tables(run))
+
+
+def _state_finding(tables: list[RecordTable]) -> str:
+    """Return what the curve shows, as far as chance cannot explain it."""
+    satisfaction, *others = tables
+    bands, leaving = _list_drawn_bands(satisfaction), others[-1] if others else None
+    # A title with leaving says more than one about the very longest waits, which are too few for it.
+    shared = [key for key in bands if leaving and _is_drawn(leaving, key)]
+    *shorter, last = (shared if len(shared) > 1 else bands) or [""]
     # In a journey of days, the quickest cases are often refusals, so the fall begins at the best band.
-    first = max(shorter, key=lambda key: round(_get_value(satisfaction, key)), default=last)
+    starts = shorter if satisfaction.reading.dimension == "days" else shorter[:1]
+    first = max(starts, key=lambda key: round(_get_value(satisfaction, key)), default=last)
     if _differs(satisfaction, last, first):
-        template = _("Satisfaction falls from {before} after {short} to {after} after {long}")
+        template = _("A wait of {long} leaves {after} satisfied, against {before} for {short}")
     elif _differs(satisfaction, _GAVE_UP, first):
-        template = _("Satisfaction falls from {before} after {short} to {after} for those who give up")
+        template = _("Of those who {long}, {after} are satisfied, against {before} after {short}")
         last = _GAVE_UP
     elif shorter:
         return _("Satisfaction does not clearly fall with the wait")
@@ -72,9 +83,9 @@ def describe_curve(run: Run) -> str:
 
     short, long = map(satisfaction.name_group, (first, last))
     title = fill(template, satisfaction, short=short, long=long)
-    if others and _differs(others[-1], first, last):
-        template = _("{finding}, and the chance of leaving rises from {before} to {after}")
-        return fill(template, others[-1], finding=title)
+    if leaving and _differs(leaving, first, last):
+        template = _("{finding}. The chance of leaving rises from {before} to {after}")
+        return fill(template, leaving, finding=title)
     return title
 
 
@@ -118,13 +129,16 @@ def _draw_panel(axes: Axes, table: RecordTable, fullest: RecordTable) -> None:
     places = {key: int(key) + 0.5 for key in drawn}
     ticks = dict(zip(np.arange(count + 1.0), map(str, (0, *bands.edges)), strict=False))
     colour, end = GOOD_COLOUR if table.figure.sign > 0 else BAD_COLOUR, float(count)
-    axes.plot([*places.values()], [_get_value(table, key) for key in drawn], color=colour, linewidth=1.8)
+    line = [_get_value(table, key) if key in drawn else np.nan for key in bands.keys]  # with its gaps
+    axes.plot(np.arange(len(line)) + 0.5, line, color=colour, linewidth=1.8)
+    axes.plot([*places.values()], [_get_value(table, key) for key in drawn], ":", color=colour, linewidth=1)
     axes.set_xticks([*ticks], [*ticks.values()])
+    axes.tick_params(axis="x", labelsize=8)
     if _is_drawn(fullest, _GAVE_UP):
         end = count + 1.8
         axes.axvspan(count + 0.4, end, color=BASELINE_COLOUR, alpha=0.15, linewidth=0)
-        axes.set_xticks([count + 1.1], [wrap_label(table.name_group(_GAVE_UP), 6, lines=3)], minor=True)
-        axes.tick_params(axis="x", which="minor", length=0, pad=7, labelsize=9)
+        axes.set_xticks([count + 1.1], [wrap_label(table.name_group(_GAVE_UP), 8, lines=3)], minor=True)
+        axes.tick_params(axis="x", which="minor", length=0, pad=7, labelsize=8)
         places |= {_GAVE_UP: count + 1.1} if _is_drawn(table, _GAVE_UP) else {}
     tops = [_draw_point(axes, table, key, place, colour) for key, place in places.items()]
     if not tops:
@@ -141,18 +155,20 @@ def _draw_point(axes: Axes, table: RecordTable, group: str, place: float, colour
     value, estimate = _get_value(table, group), estimate_mean(table.get(table.baseline, group).samples.values)
     estimate = estimate.limit_to_share() if table.figure.is_share else estimate
     low, high = np.nan_to_num(np.array([estimate.low, estimate.high]) * table.figure.factor, nan=value)
-    axes.vlines(place, low, high, color=colour, linewidth=1, alpha=0.6)
+    axes.vlines(place, low, high, color=colour, linewidth=5, alpha=0.18)
     axes.plot(place, value, "o", color=colour, markersize=5, clip_on=False)
+    # The number leans away from the line, which falls for what is good and rises for what is bad.
+    offset = 0 if group == _GAVE_UP else 5 * table.figure.sign, 7
     text = _format_value(table, group, sign="")
     axes.annotate(
-        text, (place, high), (0, 5), textcoords="offset points", ha="center", size=9, color=TEXT_COLOUR
+        text, (place, value), offset, textcoords="offset points", ha="center", color=TEXT_COLOUR, size=9
     )
     return float(high)
 
 
 def _list_remarks(run: Run, tables: list[RecordTable]) -> list[str]:
     """Return the sentences that say what the curve rests on."""
-    remarks = [_("Bars are 95% intervals.")] * (run.scenario.replications > 1)
+    remarks = [_("Shading shows 95% intervals.")] * (run.scenario.replications > 1)
     if len(run) > 1:
         remarks.insert(0, _("It is drawn for {option}.").format(option=quote_name(run.scenario.baseline)))
     remarks += tables[-1].describe_notes(run.keys()) if len(tables) > 1 else []

@@ -13,6 +13,7 @@ from matplotlib.figure import Figure
 from journeysim.answer.estimates.comparison import choose_satisfaction_metric
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
+from journeysim.answer.short.cells import AnswerRow
 from journeysim.language import Language, _, gettext_noop, join_sentences, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.chain import draw_chain
@@ -25,9 +26,12 @@ from journeysim.report.figures.sweep import plot_sweep
 from journeysim.report.figures.visits import emotion_curve, outcome_flows
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
+    add_legend_below,
+    compute_dodge_offsets,
     create_panels,
     get_interval_bounds,
     label_rows,
+    make_line_styles,
     open_figure,
     wrap_label,
 )
@@ -36,6 +40,7 @@ from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")
+_MAX_PANELS = 6
 
 
 def plot_run(run: Run, kind: str, ax: AxesLike | None, language: Language | None) -> Figure:
@@ -85,10 +90,13 @@ def _plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | Non
 
 def _plot_asked(answer: ShortAnswer, ax: AxesLike | None) -> Figure:
     """Plot the rows that the user asked for under the answer's first sentence, with one panel per row."""
-    rows, names = [row for row in answer.rows if row.is_asked], answer.list_columns(answer.shown)
+    rows = [row for row in answer.rows if row.is_asked and not row.spare]
+    names = answer.list_columns(answer.shown)
     colours = [BASELINE_COLOUR, *[OPTION_COLOUR] * len(answer.shown)]
     is_one_figure = len({row.key.metric for row in rows}) == 1
-    title = join_sentences(filter(None, (answer.verdict[0], answer.side_effects)))
+    title = join_sentences(filter(None, (answer.title, answer.side_effects)))
+    if is_one_figure and len(rows) > _MAX_PANELS:
+        return _plot_breakdown(rows, names, title, ax)
     with open_figure(title, ceil(len(rows) / 3) * (0.8 + 0.35 * len(names)) + 0.6, ax) as figure:
         for row, axes in zip(rows, create_panels(figure, len(rows), 3, share_x=is_one_figure), strict=True):
             cells = [row.cells[name] for name in names]
@@ -96,6 +104,24 @@ def _plot_asked(answer: ShortAnswer, ax: AxesLike | None) -> Figure:
             axes.bar_label(bars, [cell.text for cell in cells], padding=3)
             axes.set(title=wrap_label(row.label, 26, 3), xticks=[], xmargin=0.3)
             label_rows(axes, [wrap_label(name, 26) for name in names])
+    return figure
+
+
+def _plot_breakdown(rows: list[AnswerRow], names: list[str], title: str, ax: AxesLike | None) -> Figure:
+    """Plot many parts of one figure in one chart, with a bar for each option."""
+    colours = [style["color"] for style in make_line_styles(len(names))] if names[1:] else [BASELINE_COLOUR]
+    with open_figure(title, len(rows) * (0.12 + 0.16 * len(names)) + 0.6, ax) as figure:
+        (axes,), handles = create_panels(figure, 1), []
+        for name, colour, offset in zip(names, colours, compute_dodge_offsets(len(names), 0.8), strict=True):
+            cells = [row.cells[name] for row in rows]
+            values = np.nan_to_num([*map(get_drawn_value, cells)])
+            bars = axes.barh(np.arange(len(rows)) + offset, values, 0.8 / len(names), color=colour)
+            axes.bar_label(bars, [cell.text for cell in cells], padding=3, fontsize=8)
+            handles.append(bars[0])
+        label_rows(axes, [wrap_label(row.label, 44) for row in rows])
+        axes.set(xticks=[], xmargin=0.15)
+        if len(names) > 1:
+            add_legend_below(figure, handles, names)
     return figure
 
 
