@@ -257,7 +257,9 @@ class RecordQuestion(NamedTuple):
         measure = MEASURES["days at a step" if self.is_of_days_at_steps else self.measure]
         is_yearly = measure.statistic == COUNT and measure.needs_market and self.statistic != PER_100
         spans_year = is_yearly or measure.statistic == LEAVING
-        if not measure.allows(self.statistic) or (spans_year and "month" in self.dimensions):
+        # Giving up is itself a group by wait, so its share would be all or nothing.
+        is_circular = self.measure == "abandonment" and self.dimension in ("wait", "queue wait")
+        if not measure.allows(self.statistic) or is_circular or (spans_year and "month" in self.dimensions):
             return None
         tables = (each for each in measure.tables if not (self.is_of_calls and each == MONTHS))
         fitting = (each for each in tables if all(each in DIMENSIONS[by].tables for by in self.dimensions))

@@ -168,7 +168,11 @@ class Tally:
             ).explode("bin", "total", "weight")
             sums = sums.with_columns(records * (pl.col("bin") == 0))
         else:
-            special = {COUNT: (x, 0), LONGEST: ("longest", 1), CHURN: (churn * share, share)}
+            special = {
+                COUNT: (x, pl.lit(0)),
+                LONGEST: (pl.col("longest"), pl.lit(1)),
+                CHURN: (churn * share, share),
+            }
             total, weight = special.get(self._statistic, (x / rows.height, share))
             sums = sums.with_columns(total=total, weight=weight)
         # The last bits of a sum depend on the order in which the threads finish.
@@ -215,6 +219,9 @@ class Tally:
             yield Note("first months")
         if self._reading.is_by_case and dimensions & {"hour", "weekday"}:
             yield Note("first contact")
+        outcomes = self._scenario.baseline_option.journey.outcomes.values()
+        if "days" in dimensions and any(each.kind == "loss" for each in outcomes):
+            yield Note("outcomes")
         if self._statistic == LONGEST:
             yield Note("longest")
         if self._adjusts_for_segments:

@@ -36,6 +36,7 @@ _NOTES = {
     "backlog": gettext_noop("With {option}, the backlog keeps growing, so later cases will take longer."),
     "first months": gettext_noop("Recent means three months, so the parts leave out the run's first two."),
     "first contact": gettext_noop("A case counts at the time of its first contact."),
+    "outcomes": gettext_noop("The bands mix outcomes, so quick refusals can make a short wait look worse."),
     "longest": gettext_noop("The longest is that of a typical simulation, and grows with its length."),
     "leaving": gettext_noop("The chance of leaving is adjusted for the mix of segments."),
 }

@@ -196,6 +196,8 @@ def _locate_group(
     if table.reading.only:
         dimension, name = table.reading.only
         group = name.removeprefix("month ")
+        if dimension == "hour":  # a stored figure's time is that of a half hour
+            name = f"{name}-{int(name[:2]) + 1:02}:00"
     if dimension == "month" and int(group) <= card.months:
         return MetricKey("all", "", table.metric, int(group)), None
     if dimension == "weekday":

@@ -56,7 +56,9 @@ def _give_reason(card: Scorecard, question: Question, reply: Reply, nearest: Que
         return _("That figure needs a market.")
     if question.part or question.name or (nearest and nearest.figure_words == question.figure_words):
         return ""
-    return _("Its map has nothing that this figure measures, or an earlier version saved it.")
+    if is_of_earlier_version(card.run):
+        return _("Its map has nothing that this figure measures, or an earlier version saved it.")
+    return _("Its map has nothing that this figure measures.")
 
 
 def _get_figure(question: Question) -> MetricEntry:
@@ -72,8 +74,8 @@ def _iter_neighbours(question: Question) -> Iterator[str]:
     own = [] if question.is_of_whole_options else [words]
     kin = [
         next(word for word in each.words.split(", ") if word.isascii() == words.isascii())
-        for each in MEASURES.values()
-        if FIGURES[each.like].link == figure.link != "journey"
+        for name, each in MEASURES.items()
+        if FIGURES[each.like].link == figure.link != "journey" and name != question.part
     ]
     part = [parts[question.part]] if question.part in parts and not question.name else []
     steps = (

@@ -76,6 +76,8 @@ def to_json_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
     title : the name of the file format, as shown in editors.
     """
     schema = _clean_schema(model.model_json_schema(schema_generator=_SchemaGenerator))
+    if "$defs" in schema:  # pydantic's order of recursive models differs from one process to the next
+        schema["$defs"] = dict(sorted(schema["$defs"].items()))
     _allow_short_maps(schema)
     _allow_other_forms(schema)
     return {"$schema": GenerateJsonSchema.schema_dialect, "title": title, **schema}

@@ -160,8 +160,9 @@ def _draw_point(axes: Axes, table: RecordTable, group: str, place: float, colour
     # The number leans away from the line, which falls for what is good and rises for what is bad.
     offset = 0 if group == _GAVE_UP else 5 * table.figure.sign, 7
     text = _format_value(table, group, sign="")
+    size = 9 if len(text) < 4 else 7.5  # so that neighbours on a flat line stay apart
     axes.annotate(
-        text, (place, value), offset, textcoords="offset points", ha="center", color=TEXT_COLOUR, size=9
+        text, (place, value), offset, textcoords="offset points", ha="center", color=TEXT_COLOUR, size=size
     )
     return float(high)
 
@@ -171,7 +172,7 @@ def _list_remarks(run: Run, tables: list[RecordTable]) -> list[str]:
     remarks = [_("Shading shows 95% intervals.")] * (run.scenario.replications > 1)
     if len(run) > 1:
         remarks.insert(0, _("It is drawn for {option}.").format(option=quote_name(run.scenario.baseline)))
-    remarks += tables[-1].describe_notes(run.keys()) if len(tables) > 1 else []
+    remarks += tables[-1].describe_notes(run.keys())
     cells = (table.get(table.baseline, key) for table in tables for key in table.groups)
     if any(cell.is_thin and cell.records for cell in cells):
         remarks.append(_("Groups with too few records are left out."))
