@@ -46,6 +46,10 @@ class RunKeys(NamedTuple):
     # The dates of each set of `changed_days`, by name. A set adds rows to all options, and changes no others.
     day_sets: dict[str, list[str]]
 
+    def name_archives(self, baseline: str) -> str:
+        """Return the key of the stored simulations of a market's baseline; see `Archives`."""
+        return compute_run_id({"baseline": [self.options[baseline], self.day_sets]}, {})
+
 
 def compute_run_keys(scenario: Scenario, tasks: Sequence[AnyTask], engine: str) -> RunKeys:
     """Return the keys of a scenario, which must have no custom rules or processes."""

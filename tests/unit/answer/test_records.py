@@ -10,12 +10,14 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 import pytest
+from tests.support.shortcuts import shorten_settling
 
 import journeysim
 from journeysim import InputError
 from journeysim.answer.records import replaying
 from journeysim.answer.records.lookup import can_answer, find_record_tables, save_record_tables
 from journeysim.answer.records.table import RecordTable
+from journeysim.market.projection import replication
 from journeysim.running.caches import locate_cache_folder
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
@@ -88,7 +90,9 @@ def desk():
 def town():
     """Return a market with two branches, whose slow cases outlast half of its two months."""
     market = {"months": 2, "branches": {"North": {"customers": 900}, "South": {"customers": 600}}}
-    return simulate(PERMIT, replications=2, market=market, set={"behaviour.churn.moved": 0.1})
+    market["churn_per_year"] = "25%"  # which is matched in trial months that must leave no records
+    with shorten_settling():
+        yield simulate(PERMIT, replications=2, market=market, set={"behaviour.churn.moved": 0.1})
 
 
 def test_satisfaction_by_wait_is_that_of_the_visits(desk):
@@ -215,6 +219,17 @@ def test_a_later_question_comes_from_the_cache_unless_that_is_damaged(desk, tmp_
     longest = ask(desk, Question("wait", "longest"))[0].get(1).value
     forbid_replays(monkeypatch)
     assert find_record_tables(run, [Question("wait", "longest")], execution)[0].get(1).value == longest
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+def test_a_market_is_replayed_from_its_stored_warm_up(monkeypatch):
+    options = {"Two": {"set": {"staff.tellers": 2}, "cost_per_year": 9000}}
+    run = simulate(DESK, options, replications=2, market={"customers": 1500, "months": 1})
+    (expected,) = ask(forget(run), Question("leaving", dimension="wait"))
+    monkeypatch.setattr(replication, "warm_up_market", lambda *_: pytest.fail("warmed up again"))
+    (table,) = find_record_tables(run, [expected.question], Execution(jobs=1, reuse=Reuse(None)))
+    assert table.to_document() == expected.to_document()
 
 
 @pytest.mark.slow

@@ -24,7 +24,7 @@ def collect_customer_months(
         if (months := records.read(MONTHS)) is not None:
             labels = (
                 pl.lit(records.option).alias("option"),
-                pl.lit(records.replication, int).alias("replication"),
+                pl.lit(records.replication, pl.Int64).alias("replication"),
             )
             tables[records.replication, names.index(records.option)] = months.select(*labels, pl.all())
 

@@ -19,12 +19,12 @@ from journeysim.answer.replay import refuse_replay, reproduces, require_custom_r
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.metrics import Metric
 from journeysim.market.projection.long_horizon import list_metrics_of_horizon
-from journeysim.running.caches import MEMORY, FolderCache
+from journeysim.running.caches import MEMORY, Archives, FolderCache
 from journeysim.running.earlier_results import UNUSABLE
 from journeysim.running.execution import Execution
 from journeysim.running.option_keys import compute_run_keys
 from journeysim.running.outcome import RunData
-from journeysim.running.processes import run_chunks
+from journeysim.running.processes import is_on_cluster, run_chunks
 from journeysim.running.progress import show_progress_if_interactive
 from journeysim.running.reuse import Reuse
 from journeysim.running.store import Chunk
@@ -85,14 +85,15 @@ class _TabulatedChunk(ChunkResult):
     tables: Sequence[Records] = ()
 
 
-def _tabulate_chunk(packed: bytes, chunk: Chunk, _earlier: EarlierWork | None) -> ChunkResult:
+def _tabulate_chunk(packed: bytes, chunk: Chunk, earlier: EarlierWork | None) -> ChunkResult:
     """Replay a batch of replications in a worker."""
     began, task = time.perf_counter(), deserialise_task(packed)
-    tables = [each for replication in chunk.replications for each in _tabulate(task, replication)]
+    archives = earlier.archives if earlier else None
+    tables = [each for number in chunk.replications for each in _tabulate(task, number, archives)]
     return _TabulatedChunk(chunk, {}, None, time.perf_counter() - began, tables=tables)
 
 
-def _tabulate(task: AnyTask, replication: int) -> Iterator[Records]:
+def _tabulate(task: AnyTask, replication: int, archives: Archives | None) -> Iterator[Records]:
     if isinstance(task, BranchTask):
         (result,) = task.replay(replication)
         assert result.steps is not None
@@ -100,7 +101,8 @@ def _tabulate(task: AnyTask, replication: int) -> Iterator[Records]:
         tables = tabulate_branch(result.steps, task.journey, satisfied_score, task.days[-1].date)
         yield Records.pack(task.option, replication, tables, result.metrics)
         return
-    for option, each in zip(task.alternatives, task.project_again(replication, "customers"), strict=True):
+    projections = task.project_again(replication, "customers", archives)
+    for option, each in zip(task.alternatives, projections, strict=True):
         yield Records.pack(option.name, replication, tabulate_market(each), list_metrics_of_horizon(each))
 
 
@@ -111,10 +113,14 @@ class _RecordCache:
         self._run, self._reuse = run, reuse
         self._store = MEMORY if run.folder is None else FolderCache()
         self._keys: dict[str, str] = {}
+        self._archives = ""  # the key of the warm-ups that the run has left in the cache
         if reuse is not None and not run.has_own_rules:  # what the user's code depends on cannot be known
             with suppress(*UNUSABLE):
-                keys = compute_run_keys(run.scenario, [*map(deserialise_task, tasks)], run.engine).options
-                self._keys = {name: compute_run_id({"records": key}, {}) for name, key in keys.items()}
+                keys = compute_run_keys(run.scenario, [*map(deserialise_task, tasks)], run.engine)
+                self._archives = keys.name_archives(run.scenario.baseline)
+                self._keys = {
+                    name: compute_run_id({"records": key}, {}) for name, key in keys.options.items()
+                }
 
     def get(self, option: str, replication: int) -> Records | None:
         with suppress(zipfile.BadZipFile, *UNUSABLE):
@@ -128,6 +134,17 @@ class _RecordCache:
             key = f"{self._keys[records.option]}-{records.replication}"
             self._store.put(key, records.packed, len(records.packed))
             self._reuse.uses_cache_folder |= self._store is not MEMORY
+
+    def prepare(self, chunk: Chunk) -> EarlierWork | None:
+        """Return the stored warm-ups of a market, which save a quarter of a replay."""
+        market = self._run.scenario.baseline_option.market
+        if market is None or not self._archives or is_on_cluster():
+            return None
+        archives = Archives(self._archives, None)
+        if self._store is MEMORY:
+            names = (archives.name_entry(number, market.months) for number in chunk.replications)
+            archives.in_transit = {name: found for name in names if (found := MEMORY.get(name))}
+        return EarlierWork(archives=archives)
 
     def trim(self) -> None:
         if self._keys and isinstance(self._store, FolderCache):
@@ -200,4 +217,6 @@ def replay_records(
 
         if total:
             report(0, total)
-            run_chunks(tasks, missing, execution.jobs, commit, simulate=_tabulate_chunk)
+            run_chunks(
+                tasks, missing, execution.jobs, commit, prepare=cache.prepare, simulate=_tabulate_chunk
+            )
