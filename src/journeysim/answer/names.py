@@ -5,7 +5,7 @@ from typing import Literal
 EngineName = Literal["auto", "compiled", "simpy"]
 PlotKind = Literal[
     "overview", "chain", "differences", "emotions", "waits", "queues", "utilisation", "routes", "npv",
-    "retention", "churn", "loyalty", "word_of_mouth", "reputation", "sweep", "by_wait",
+    "retention", "churn", "loyalty", "word_of_mouth", "reputation", "sweep", "by_wait", "town",
 ]  # fmt: skip
 TableName = Literal[
     "summary", "differences", "changes", "contrasts", "observed", "needs", "steps-and-delays", "outcomes",

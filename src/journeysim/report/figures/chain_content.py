@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from journeysim.answer.decision.records import Verdict
 from journeysim.answer.estimates.comparison import (
@@ -34,12 +35,18 @@ from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.run_result import Run
-from journeysim.answer.short.answer import build_short_answer, rank_rows
+from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
 from journeysim.answer.short.cells import AnswerRow, Cell, format_overall, format_row
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
+from journeysim.answer.short.notes import write_footer
 from journeysim.answer.short.ranking import Ranking
+from journeysim.answer.short.table import build_table
+from journeysim.answer.short.unasked import write_side_effect_note
+from journeysim.answer.short.verdict import write_verdict
 from journeysim.answer.wording.figures import format_amount
-from journeysim.language import LocalisedText, _, get_language, gettext_noop, use_language
+from journeysim.errors import InputError
+from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_name, use_language
+from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
 from journeysim.report.figures.board import NO_TONE
@@ -86,7 +93,7 @@ class Path:
 
 @dataclass(frozen=True)
 class ChainContent:
-    """The links from a wait to money, for the option that the verdict names.
+    """The links from a wait to money, for one option.
 
     Lessons save it as JSON, so it holds only plain data.
     """
@@ -186,28 +193,83 @@ def _judge(gain: float) -> str:
 
 
 def has_chain(run: Run) -> bool:
-    """Return whether the chain tells the story of a run: an option reaches a market through service.
-
-    Advertising, for example, wins customers who then lengthen the queues, so its chain would read backwards.
-    """
+    """Return whether the chain tells the story of a run: its verdict's option works through service."""
     if run.scenario.baseline_option.market is None or len(run) < 2:
         return False
     ranking = rank_rows(run)
-    card, (before, after) = ranking.card, ranking.card.get_definition_pair(ranking.result)
+    is_judged = ranking.card.has_npv(ranking.result) and not ranking.card.is_single_sample
+    return is_judged and _follows_customers(ranking) and _works_through_service(ranking)
+
+
+def check_chain(run: Run, option: str) -> None:
+    """Raise `InputError` unless an option has a chain, which may show that it changes nothing."""
+    if run.scenario.baseline_option.market is None or not _follows_customers(ranking := _rank(run, option)):
+        hint = "add a market to the scenario, such as market: {customers: 4000}, or leave out the option"
+        raise InputError.at("--option", "the chain needs the results of a market", hint=hint)
+    if not (ranking.card.changes_nothing(ranking.result) or _works_through_service(ranking)):
+        problem = "the chain needs an option that wins or loses customers through service"
+        raise InputError.at("--option", problem, option, "choose another option, or leave it out")
+
+
+def _follows_customers(ranking: Ranking) -> bool:
+    return len(ranking.get_overall(RETENTION, CUSTOMERS)) == 2
+
+
+def _works_through_service(ranking: Ranking) -> bool:
+    """Return whether the subject reaches the market through service.
+
+    Advertising, for example, wins customers who then lengthen the queues, so its chain would read backwards.
+    """
+    before, after = ranking.card.get_definition_pair(ranking.result)
     paths = find_option_effect(after, before).effective
     changes_service = before.processes != after.processes or any(map(_NOT_SERVICE.isdisjoint, paths))
-    is_judged = card.has_npv(ranking.result) and not card.is_single_sample
-    is_complete = len(ranking.get_overall(RETENTION, CUSTOMERS)) == 2
-    return changes_service and before.new_customers == after.new_customers and is_judged and is_complete
+    return changes_service and before.new_customers == after.new_customers
 
 
-def build_chain_content(run: Run) -> ChainContent:
-    """Return the content of the chain for a run that `has_chain`."""
+def _rank(run: Run, option: str) -> Ranking:
+    """Return a ranking whose verdict describes an option, without choosing or rejecting it."""
+    usual = rank_rows(run)
+    verdict = Verdict.TOO_FEW if usual.decision.verdict is Verdict.TOO_FEW else Verdict.NO_CHOICE
+    return Ranking(
+        usual.card, replace(usual.decision, verdict=verdict, subject=option, reasons=(), metric="")
+    )
+
+
+def _build_answer(run: Run, option: str | None) -> tuple[Ranking, ShortAnswer]:
+    """Return the run's ranking and answer, rewritten for an option unless they already open with it."""
+    ranking, answer = rank_rows(run), build_short_answer(run, "page")
+    option = option or ranking.subject
+    if option == ranking.subject and _is_title_about(answer, option):
+        return ranking, answer
+    ranking = _rank(run, option)
+    return ranking, replace(
+        answer,
+        verdict=(mark_illustration(write_verdict(ranking)[0], run.scenario.spoken()),),
+        absences=(),
+        rows=(*(row for row in answer.rows if row.is_asked), *build_table(ranking)),
+        side_effects=write_side_effect_note(run.scenario, option),
+        footer=write_footer(ranking, "page"),
+    )
+
+
+def _is_title_about(answer: ShortAnswer, option: str) -> bool:
+    """Return whether a title names an option before any rival, or nothing. A target may favour another."""
+    places = {
+        name: quote.start()
+        for name in (answer.baseline, *answer.options)
+        if (quote := re.search(f'["“]{re.escape(translate_name(name))}["”]', answer.title))
+    }
+    return not places or option == min(places.keys() - {answer.baseline}, key=places.__getitem__, default="")
+
+
+def build_chain_content(run: Run, option: str | None = None) -> ChainContent:
+    """Return the content of the chain for a run that `has_chain`, or an option that passes `check_chain`."""
     with use_language(run.scenario.spoken(get_language())), use_language(label_baseline()):
-        ranking, answer = rank_rows(run), build_short_answer(run, "page")
-        parts = judge_parts(ranking.card, ranking.result)
+        ranking, answer = _build_answer(run, option)
+        card, subject = ranking.card, ranking.subject
+        parts = judge_parts(card, ranking.result) if card.has_npv(ranking.result) else {}
         paths = (*_trace_paths(ranking, parts),)
-        drivers, subject = {path.driver.key for path in paths}, ranking.subject
+        drivers = {path.driver.key for path in paths}
         cause = _choose_cause(ranking, drivers)
     asked = [row for row in answer.rows if row.is_asked and row.key not in {cause.key, *drivers}]
     asked.sort(key=lambda row: row.cells[subject].text not in answer.title)
@@ -223,8 +285,8 @@ def build_chain_content(run: Run) -> ChainContent:
         overall={row.key.metric: row for row in answer.rows if row.key.of_all},
         asked=(*asked[:_MAX_ASKED],),
         npv=ranking.accounts[subject].npv,
-        rivals=tuple(name for name in answer.shown[1:2] if name in proposals),
-        is_too_few=ranking.decision.verdict is Verdict.TOO_FEW,
+        rivals=tuple(name for name in answer.shown[1:2] if name in proposals - {subject}),
+        is_too_few=ranking.decision.verdict is Verdict.TOO_FEW or card.is_single_sample,
     )
 
 
@@ -238,7 +300,7 @@ def _choose_cause(ranking: Ranking, drivers: set[MetricKey]) -> AnswerRow:
         row
         for row in (*ranking.quoted, *times)
         if row.figure.link in ("waiting", "journey") and row.key not in drivers
-        if row.judge(subject) == ranking.quoted[0].judge(subject)
+        if ranking.quoted and row.judge(subject) == ranking.quoted[0].judge(subject)
     ]
     causes.sort(key=lambda row: row.key.metric == SUCCESS_RATE)  # which follows from the time that cases take
     return format_row(ranking, causes[0]) if causes else format_overall(ranking, MEAN_WAIT)

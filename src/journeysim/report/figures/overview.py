@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from inspect import signature
 from math import ceil
+from typing import Any
 
 import numpy as np
 import polars as pl
@@ -14,10 +15,16 @@ from journeysim.answer.estimates.comparison import choose_satisfaction_metric
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.short.cells import AnswerRow
-from journeysim.language import Language, _, gettext_noop, join_sentences, use_language
+from journeysim.errors import InputError, suggest_name
+from journeysim.language import Language, _, gettext_noop, join_sentences, lazy_format, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.chain import draw_chain
-from journeysim.report.figures.chain_content import build_chain_content, get_drawn_value, has_chain
+from journeysim.report.figures.chain_content import (
+    build_chain_content,
+    check_chain,
+    get_drawn_value,
+    has_chain,
+)
 from journeysim.report.figures.curves import reputation_by_month, retention_curve
 from journeysim.report.figures.days import queue_lengths_by_time, utilisation_by_hour, wait_by_time
 from journeysim.report.figures.markets import churn_by_reason, customers_by_rung, told_by_month
@@ -36,22 +43,45 @@ from journeysim.report.sheet import (
     wrap_label,
 )
 from journeysim.scenario.questions import read_questions
+from journeysim.scenario.scenario import Scenario, resolve_option_name
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CONSEQUENCES = ("satisfied_fraction", "told_bad", "retained_fraction", "customers_end")
 _MAX_PANELS = 6
+_KINDS_OF_ONE_OPTION = ("chain", "town")
 
 
-def plot_run(run: Run, kind: str, ax: AxesLike | None, language: Language | None) -> Figure:
+def plot_run(
+    run: Run, kind: str, option: str | None, ax: AxesLike | None, language: Language | None
+) -> Figure:
     """Plot one of a run's main figures; see `Run.plot`."""
     if kind not in _KINDS:
         raise ValueError(f"kind: one of {', '.join(_KINDS)} is required, found {kind!r}")
-    plot = _KINDS[kind]
+    plot, arguments = _KINDS[kind], dict[str, Any](ax=ax)
+    if option is not None:
+        if kind not in _KINDS_OF_ONE_OPTION:
+            kinds = " and ".join(_KINDS_OF_ONE_OPTION)
+            raise ValueError(f"option: only the kinds {kinds} take an option, found {kind!r}; leave it out")
+        arguments["option"] = find_compared_option(run.scenario, option)
     with use_language(language := choose_language(run, language)):
-        return plot(
-            run, ax=ax, **({"language": language} if "language" in signature(plot).parameters else {})
-        )
+        if "language" in signature(plot).parameters:
+            arguments["language"] = language
+        return plot(run, **arguments)
+
+
+def find_compared_option(scenario: Scenario, text: str) -> str:
+    """Return the option that has a name or label, or raise `InputError` if it is unknown or the baseline."""
+    name = resolve_option_name(scenario, text)
+    others = [each.name for each in scenario.options if each.name != scenario.baseline]
+    if name in others:
+        return name
+    hint = suggest_name(str(name), others) if others else "add one under options in the scenario"
+    if name == scenario.baseline:
+        problem = "an option other than the baseline is required, because the picture compares the two"
+    else:
+        problem = "no option has this name"
+    raise InputError.at("--option", problem, str(text), hint or lazy_format("for example {}", others[0]))
 
 
 def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
@@ -74,12 +104,24 @@ def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | Non
         return _plot_levels(overall, metrics, run.keys(), _(title), ax)
 
 
-def plot_chain(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
-    """Plot the chain for the option that the verdict names or, where that would mislead, the overview."""
+def plot_chain(
+    run: Run, ax: AxesLike | None = None, language: Language | None = None, option: str | None = None
+) -> Figure:
+    """Plot an option's chain. The default is the verdict's or, where that would mislead, the overview."""
     with use_language(language := choose_language(run, language)):
-        return (
-            draw_chain(build_chain_content(run), ax) if has_chain(run) else plot_overview(run, ax, language)
-        )
+        if option is not None:
+            check_chain(run, option)
+        elif not has_chain(run):
+            return plot_overview(run, ax, language)
+        return draw_chain(build_chain_content(run, option), ax)
+
+
+def _plot_town(
+    run: Run, ax: AxesLike | None = None, language: Language | None = None, option: str | None = None
+) -> Figure:
+    from journeysim.report.town.picture import plot_town  # other figures need no replay
+
+    return plot_town(run, option, ax, language)
 
 
 def _plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
@@ -159,4 +201,5 @@ _KINDS: Mapping[str, Callable[..., Figure]] = {
     "reputation": reputation_by_month,
     "sweep": plot_sweep,
     "by_wait": _plot_by_wait,
+    "town": _plot_town,
 }
