@@ -37,6 +37,7 @@ from bench.release import LAST_RELEASE
 from bench.same_day import check_same_day, measure_same_day
 from bench.scaling import MAX_TIME_RATIO, measure_scaling, print_scaling
 from bench.targets import measure_runs, measure_targets, print_runs, print_targets
+from bench.town import check_town_film
 from bench.trainers_page import FRAME_TARGET_MS, has_browser, measure_frames
 from journeysim.branch.theory.transient import Period, queue_day
 
@@ -149,6 +150,7 @@ def main() -> int:
     failed += check_delay_ratio(delay_ratio)
     if options.days and has_browser() and not check_animation():
         failed.append("animation")
+    failed += ["town"] if options.days and not check_town_film() else []
     failed += check_same_day(same_day_ms) if same_day_ms else []
     if options.days and not options.no_release:
         failed += compare_with_release(options.release, options.out if options.keep else None)

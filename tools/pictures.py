@@ -16,6 +16,7 @@ import tempfile
 import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from functools import cache
 from html import escape
 from pathlib import Path
 
@@ -28,6 +29,7 @@ from playwright.sync_api import Browser, FloatRect, Page, sync_playwright
 
 from journeysim.animation import animate
 from journeysim.answer.finished_run import run
+from journeysim.answer.run_result import Run
 from journeysim.cli.texts.answer import format_answer
 from journeysim.explore import Explorer
 from journeysim.explore.live import LivePage
@@ -36,6 +38,7 @@ from journeysim.language import Language, use_language
 from journeysim.pages.server import PageServer
 from journeysim.report import quiet_style, write_report
 from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
+from journeysim.report.town.film import save_town
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.teach import FIRST_LESSON, LessonPage, add_translations, load_lessons
 
@@ -226,13 +229,28 @@ def draw_persona_maps() -> None:
     save_persona_map(draw_persona(result, "regular:advice", language="zh"), PICTURES / "persona.zh.png")
 
 
+@cache
+def run_readme_example(suffix: str) -> Run:
+    """Run the example of the English or the Chinese README."""
+    text = (ROOT / f"README{suffix}.md").read_text(encoding="utf-8")
+    example = ROOT / "build" / f"example{suffix}.yaml"
+    example.write_text(re.findall(r"```yaml.*?\n(.*?)```", text, re.DOTALL)[0], encoding="utf-8")
+    return run(load_scenario(example), steps=False)
+
+
+def draw_towns() -> None:
+    """Film the town of the example of the English and the Chinese README."""
+    for language, suffix in LANGUAGE_SUFFIXES.items():
+        result, path = run_readme_example(suffix), PICTURES / f"town{suffix}.gif"
+        with use_language(language):
+            save_town(result, None, path)
+        check_size(path, MAX_ANIMATION_BYTES)
+
+
 def draw_chains() -> None:
     """Draw the chain and the journey for the example of the English and the Chinese README."""
     for suffix in LANGUAGE_SUFFIXES.values():
-        text = (ROOT / f"README{suffix}.md").read_text(encoding="utf-8")
-        example = ROOT / "build" / f"example{suffix}.yaml"
-        example.write_text(re.findall(r"```yaml.*?\n(.*?)```", text, re.DOTALL)[0], encoding="utf-8")
-        result = run(load_scenario(example), steps=False)
+        result = run_readme_example(suffix)
         save_persona_map(result.plot("chain"), PICTURES / f"chain{suffix}.png")
         journey = draw_persona(result, compare=result.recommendation["option"])
         save_persona_map(journey, PICTURES / f"example-journey{suffix}.png")
@@ -309,6 +327,7 @@ GROUPS = {
     "blueprint": draw_city_branch,
     "journey": draw_persona_maps,
     "chain": draw_chains,
+    "town": draw_towns,
     "sketches": draw_sketches,
 }
 

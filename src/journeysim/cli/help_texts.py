@@ -278,10 +278,13 @@ Examples:
 
 It opens in a browser and works offline. A map or scenario is simulated first.
 
+With a market, a .gif file gets a film of the town, in which stories spread and customers leave or join.
+
 \b
 Examples:
   journeysim animate clear-the-backlog
   journeysim animate RUN -o journey.html
+  journeysim animate RUN -o town.gif
 """,
     ),
     "teach": (

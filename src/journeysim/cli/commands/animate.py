@@ -3,13 +3,21 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from journeysim.cli.commands.runs import JobsOption, LanguageOption, PageFileOption, make_replications_option
+from journeysim.cli.commands.runs import (
+    JobsOption,
+    LanguageOption,
+    make_output_option,
+    make_replications_option,
+)
 from journeysim.cli.guard import choose_language, print_stdout
 from journeysim.language import use_language
+
+if TYPE_CHECKING:
+    from journeysim.answer.run_result import Run
 
 
 def animate(
@@ -26,15 +34,19 @@ def animate(
             metavar="NAME", help="The need to follow; default: the answer's, or else the commonest."
         ),
     ] = None,
-    file: PageFileOption = None,
+    file: Annotated[
+        Path | None,
+        make_output_option(
+            metavar="FILE", help="Write a web page, or the town as a film (.gif) or its last frame (.png)."
+        ),
+    ] = None,
     replications: Annotated[int | None, make_replications_option(1, "Simulations of each option.")] = None,
     jobs: JobsOption = None,
     lang: LanguageOption = None,
 ) -> None:
-    """Show the animation of a run in the browser, or save it as a web page."""
+    """Show the animation of a run in the browser, or save it as a web page or as a film of the town."""
     from journeysim.animation import animate as animate_run, check_names
     from journeysim.answer.finished_run import open_run, run_scenario
-    from journeysim.answer.run_result import Run
     from journeysim.cli.terminal import (
         choose_run_folder,
         choose_run_with_options,
@@ -46,6 +58,7 @@ def animate(
     from journeysim.errors import InputError
     from journeysim.pages.server import PageServer
     from journeysim.report.drawing.sample import describe_replay
+    from journeysim.report.town.story import check_town
     from journeysim.running.execution import Execution
     from journeysim.utils.files import check_writable_file
 
@@ -59,9 +72,17 @@ def animate(
     scenario = read_scenario(source, replications=replications, lang=lang) if run is None else run.scenario
     with use_language(language := choose_language(scenario, lang)):
         check_names(scenario, option, need)
+        town_file = file if file is not None and file.suffix.lower() in (".gif", ".png") else None
+        if town_file is not None:
+            check_town(scenario, option)
+            if need is not None:
+                raise InputError.at("--need", "the town shows all needs together", hint="leave out this flag")
         if run is None:
             with progress_bar(scenario.name) as bar:
                 run = run_scenario(scenario, Execution(jobs=jobs, watchers=bar))
+        if town_file is not None:
+            _save_town(run, option, town_file)
+            return
         print_notes([*run.notes, *describe_replay(run)])
         animation = animate_run(run, option, need=need, language=language)
         print_stdout(animation.headline)
@@ -69,3 +90,15 @@ def animate(
             serve_in_browser(bind_server(lambda port: PageServer(animation.html, port)))
         else:
             save_page(file, animation.html)
+
+
+def _save_town(run: Run, option: str | None, file: Path) -> None:
+    """Write the town's film or its last frame, and print its result."""
+    from journeysim.answer.renewal import renew_run
+    from journeysim.cli.terminal import print_notes
+    from journeysim.report.fonts import describe_missing_fonts
+    from journeysim.report.town.film import save_town
+
+    title, description = save_town(run, option, file)
+    print_notes(filter(None, [*run.notes, *renew_run(run).notes, describe_missing_fonts(description)]))
+    print_stdout(f"{title}\n{file}: {file.stat().st_size / 1e6:.1f} MB")

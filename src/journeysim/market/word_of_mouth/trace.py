@@ -7,7 +7,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
+from journeysim.market.customers.state import OURS, State
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, compute_story_ids
 from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposures
 
@@ -27,6 +29,13 @@ class ReplayTrace:
     # about, also in the warm-up, and each customer's probability of leaving.
     reactions: list[dict[str, Any]] | None = None
     risks: list[dict[str, Any]] | None = None
+    # Beside the stories, what everybody thinks of our bank from hearsay: at the start, and after each month.
+    opinions: list[NDArray[np.float32]] = field(default_factory=list)
+
+    def add_opinions(self, state: State) -> None:
+        """Record everybody's present opinion of our bank, if stories are recorded."""
+        if self.stories is not None:
+            self.opinions.append(state.heard[OURS].astype(np.float32))
 
 
 def build_story_columns(

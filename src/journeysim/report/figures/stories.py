@@ -20,11 +20,10 @@ from journeysim.errors import suggest_name
 from journeysim.language import Language, _, use_language
 from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids
-from journeysim.market.network.schema import NetworkForm
 from journeysim.market.settings import OUR_BANK_NAME, Market, add_months
 from journeysim.report.caller_axes import AxesLike, get_target_axes
 from journeysim.report.figures.curves import draw_curves, format_percent, select_curves
-from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
+from journeysim.report.figures.town_layout import order_people, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.scenario.scenario import Option, resolve_option_name
@@ -192,9 +191,7 @@ def _place_people(
         if np.isnan(points).all():
             raise ValueError("positions: none of the keys is a person's id, hint: see run.network")
         return points
-    if isinstance(market.network, NetworkForm) and market.network.small_world is not None:
-        return place_on_disc(np.arange(market.people))  # already in ring order
-    return place_on_disc(order_by_ties(market.people, ties["source"].to_numpy(), ties["target"].to_numpy()))
+    return place_on_disc(order_people(market, ties["source"].to_numpy(), ties["target"].to_numpy()))
 
 
 def _choose_months(exposures: pl.DataFrame, horizon: int, months: Sequence[int] | None) -> list[int]:

@@ -8,11 +8,20 @@ from __future__ import annotations
 
 import numpy as np
 
+from journeysim.market.network.schema import NetworkForm
+from journeysim.market.settings import Market
 from journeysim.utils.units import FloatArray, IntArray
 
 _SMOOTHING_STEPS = 40
 _LEAF_GROUP_SIZE = 8
 _GOLDEN_ANGLE = np.pi * (3 - 5**0.5)
+
+
+def order_people(market: Market, source: IntArray, target: IntArray) -> IntArray:
+    """Order a market's people so that those who know each other are close together, given their ties."""
+    if isinstance(market.network, NetworkForm) and market.network.small_world is not None:
+        return np.arange(market.people)  # already in ring order
+    return order_by_ties(market.people, source, target)
 
 
 def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
