@@ -128,10 +128,10 @@ def test_chain_picture_quotes_the_answer(has_axes):
     assert texts[0] == run.recommendation["sentences"][0]
     for label in ("mean wait, min", "satisfied visits", "bad stories heard a year"):
         assert tuple(texts[texts.index(label) + 1 :][:2]) == table[label]
-    assert {"retention " + " → ".join(table["retention over 3 months"]), table["3-year NPV, GBP"][1]} <= {
-        *texts
-    }
-    assert {"They wait less", "Less bad talk", "More customers stay"} <= {*texts}
+    gains = [table[f"{part} (word of mouth's part)"][1].split()[0] for part in ("kept", "won")]
+    assert {*gains, table["3-year NPV, GBP"][1]} <= {text.rstrip("?") for text in texts}
+    assert {"They wait less", "Less bad talk", "More customers stay", "of the original customers"} <= {*texts}
+    assert sum(bool(re.fullmatch(r"[-+−\d,.]*\d%?\??", text)) for text in texts) == 11
 
 
 def test_entered_customers_are_not_credited_to_experience_and_have_no_chain():

@@ -13,6 +13,9 @@ from matplotlib.figure import Figure
 from matplotlib.textpath import text_to_path
 from matplotlib.transforms import Bbox
 
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.short.answer import explain_marks
+from journeysim.language import join_sentences
 from journeysim.report.caller_axes import AxesLike, parse_target_axes
 from journeysim.report.fonts import list_font_families, make_font
 from journeysim.report.sheet import wrap_lines
@@ -23,7 +26,7 @@ SOFT, PALE = "#5c6874", "#e9edf1"
 NO_TONE = Tone("", SOFT, PALE, "#c9d0d7", "")
 STRONG: Mapping[str, Any] = {"color": OPTION_COLOUR, "weight": "bold"}
 WIDTH, HEIGHT, MARGIN = 16.0, 9.0, 0.4
-_FOOTER, BANNER, LEGEND, _TITLE = 0.36, 6.85, 7.5, 8.35
+_FOOTER, KEY, BANNER, LEGEND, _TITLE = 0.32, 0.69, 6.85, 7.5, 8.35
 """The heights of the picture's bands."""
 _MEASURING_SIZE = 100
 
@@ -81,6 +84,15 @@ class Board:
         """Write the lines above and below the picture."""
         self.write(MARGIN, _TITLE, title, 25, WIDTH - 2 * MARGIN, lines=2, ha="left", **STRONG)
         self.write(MARGIN, _FOOTER, footer, 13, WIDTH - 2 * MARGIN, lines=2, ha="left")
+
+    @contextmanager
+    def explain_marks(self) -> Iterator[None]:
+        """Add a key to any marks, such as "?", among the figures that are written in the block."""
+        first = len(self.axes.texts)
+        yield
+        lines = [line for text in self.axes.texts[first:] for line in text.get_text().splitlines()]
+        if key := join_sentences(map(add_full_stop, explain_marks(lines))):
+            self.write(MARGIN, KEY, key, 13, WIDTH - 2 * MARGIN, ha="left", color=OPTION_COLOUR)
 
     def draw_legend(self, marks: Mapping[str, Mapping[str, Any]]) -> None:
         """Draw a line of names, each after a mark in its style."""

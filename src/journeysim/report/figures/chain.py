@@ -1,4 +1,7 @@
-"""The chain picture: a wait branches into three paths, each of which ends in its part of the NPV."""
+"""The chain picture: a wait branches into three paths, each of which ends in its part of the NPV.
+
+The parts are bars without amounts. Their rounding is finer than the NPV's, so the amounts would not add up.
+"""
 
 from __future__ import annotations
 
@@ -6,9 +9,9 @@ from typing import Any, NamedTuple
 
 from matplotlib.figure import Figure
 
-from journeysim.answer.estimates.comparison import NPV, RETENTION
+from journeysim.answer.estimates.comparison import NPV
 from journeysim.answer.estimates.gain_sources import FROM_COSTS, FROM_KEPT
-from journeysim.answer.short.cells import AnswerRow
+from journeysim.answer.short.cells import AnswerRow, Cell
 from journeysim.answer.short.money_rows import BEHIND_YEAR, NPV_RANGE, PAYBACK_YEAR
 from journeysim.answer.wording.figures import UNCERTAIN_MARK, format_signed
 from journeysim.language import _
@@ -16,10 +19,10 @@ from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.formats import format_option_name
 from journeysim.report.figures.board import (
     BANNER,
+    KEY,
     LEGEND,
     MARGIN,
     NO_TONE,
-    SOFT,
     STRONG,
     WIDTH,
     Board,
@@ -36,8 +39,8 @@ from journeysim.report.fonts import describe_missing_fonts
 from journeysim.report.sheet import encode_svg
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES
 
-_FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.8, 0.4, 0.56, 0.9
-_UNTITLED_SPAN = (_FLOOR - 0.1, LEGEND + 0.3)
+_FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.9, 0.4, 0.54, 0.9
+_UNTITLED_SPAN = (KEY - 0.15, LEGEND + 0.3)
 
 
 class _Columns(NamedTuple):
@@ -59,11 +62,6 @@ def _place_columns(content: ChainContent) -> _Columns:
 def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: bool = True) -> Figure:
     """Draw the chain. A page that already gives the verdict and the footer can leave out both."""
     columns = _place_columns(content)
-    others = [
-        each for each in content.parts if each not in (FROM_COSTS, *(path.part for path in content.paths))
-    ]
-    pitch = (BANNER + 0.3 - _FLOOR - _LINE_HEIGHT * (1 + len(others))) / len(content.paths)
-    heights = [BANNER - pitch * at for at in range(len(content.paths))]
     with open_board(ax, *(() if has_title else _UNTITLED_SPAN)) as (figure, board):
         if has_title:
             board.write_title(content.title, content.footer)
@@ -74,16 +72,11 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
                 for name, each in colours.items()
             }
         )
-        _draw_cause(board, content, columns.driver - _FORK)
-        for path, y in zip(content.paths, heights, strict=True):
-            _draw_link(board, columns.driver - _FORK, columns.driver + 0.12, y)
-            _draw_driver(board, content, path.driver, columns, y)
-            _draw_effect(board, content, path, columns, y)
-            _draw_part(board, content, path.part, columns, y)
-        for at, part in enumerate((FROM_COSTS, *others)):
-            _draw_further_part(board, content, part, columns, _FLOOR + _LINE_HEIGHT * (at + 0.5))
-        if content.npv is not None:
-            _draw_total(board, content, columns.total)
+        with board.explain_marks():
+            _draw_cause(board, content, columns.driver - _FORK)
+            _draw_paths(board, content, columns)
+            if content.npv is not None:
+                _draw_total(board, content, columns.total)
     return figure
 
 
@@ -140,6 +133,27 @@ def _draw_cause(board: Board, content: ChainContent, right: float) -> None:
         board.write(middle, y - 0.2, content.quote(row), 18, width, **STRONG)
 
 
+def _draw_paths(board: Board, content: ChainContent, columns: _Columns) -> None:
+    """Draw the paths, and below them a line for each further part of the NPV and one for the costs."""
+    banners = {
+        part: content.name_link(part, content.parts[part].judgement) for part in content.list_further_parts()
+    }
+    if costs := content.describe_costs():
+        banners[FROM_COSTS] = costs, NO_TONE
+    top = _FLOOR + _LINE_HEIGHT * len(banners)
+    pitch = (BANNER + 0.3 - top) / len(content.paths)
+    for at, path in enumerate(content.paths):
+        y = BANNER - pitch * at
+        _draw_link(board, columns.driver - _FORK, columns.driver + 0.12, y)
+        _draw_driver(board, content, path.driver, columns, y)
+        _draw_effect(board, content, path, columns, y)
+        _draw_part(board, content, path.part, name_part(path.part), columns, y)
+    for at, (part, (text, tone)) in enumerate(banners.items()):
+        y = top - _LINE_HEIGHT * (at + 0.5)
+        board.draw_banner(columns.driver, columns.part, y, text, tone)
+        _draw_part(board, content, part, _("over three years") * (part == FROM_COSTS), columns, y)
+
+
 def _draw_driver(board: Board, content: ChainContent, row: AnswerRow, columns: _Columns, y: float) -> None:
     left, width = columns.driver + 0.2, columns.effect - columns.driver - 0.4
     board.draw_banner(columns.driver, columns.effect, y, *content.name_row(row))
@@ -150,63 +164,55 @@ def _draw_driver(board: Board, content: ChainContent, row: AnswerRow, columns: _
 
 
 def _draw_effect(board: Board, content: ChainContent, path: Path, columns: _Columns, y: float) -> None:
-    """Draw what a path leads to, with the number of any customers kept or won."""
+    """Draw the customers whom a path keeps or wins. Any other path leads straight on to the money."""
+    if (gain := path.customers) is None:
+        if content.npv is not None:
+            board.draw_line([columns.effect, columns.part], [y, y], NO_TONE.colour_on_dark, 2.5)
+        return
     middle, width = (columns.effect + columns.part) / 2, columns.part - columns.effect - 0.1
     heading, tone = content.name_link(path.part, path.judgement)
     board.draw_banner(columns.effect, columns.part, y, heading, tone)
-    if (gain := path.customers) is None:
-        return
     number = format_signed(gain.number) + UNCERTAIN_MARK * bool(gain.number and not gain.is_clear)
-    board.write(middle, y - 0.58, number, 26, width, color=tone.colour, weight="bold")
-    if gain.by_word_of_mouth and gain.is_clear:
-        heard = _("{n} of them by word of mouth").format(n=format_signed(gain.by_word_of_mouth))
-        board.write(middle, y - 0.92, heard, 14, width)
-    if path.part == FROM_KEPT:
-        rates = _("retention {rates}").format(rates=content.quote(content.overall[RETENTION]))
-        board.write(middle, y - 1.18, rates, 14, width)
+    board.write(middle, y - 0.7, number, 34, width, color=tone.colour, weight="bold")
+    who = _("of the original customers") if path.part == FROM_KEPT else _("new customers")
+    board.write(middle, y - 1.14, who, 15, width)
 
 
-def _draw_part(board: Board, content: ChainContent, part: str, columns: _Columns, y: float) -> None:
-    """Draw the amount in which a path ends, with its name and a bar."""
-    _write_amount(board, content, part, columns, y)
-    if content.parts:
-        right, width = columns.total - _FORK, columns.total - _FORK - columns.part - 0.15
-        board.write(right, y - 0.48, name_part(part), 14, width, ha="right")
-        _draw_bar(board, content, part, columns, y - 0.8, 0.25)
-
-
-def _draw_bar(
-    board: Board, content: ChainContent, part: str, columns: _Columns, y: float, height: float
+def _draw_part(
+    board: Board, content: ChainContent, part: str, label: str, columns: _Columns, y: float
 ) -> None:
-    """Draw a part of the NPV on the scale that gains and costs share."""
-    if cell := content.parts.get(part):
-        right, largest = columns.total - _FORK, max(abs(each.value) for each in content.parts.values())
-        length = (right - columns.part - 0.15) * abs(cell.value) / largest
-        board.axes.barh(y, -length, height, right, color=TONES.get(cell.judgement, NO_TONE).colour_on_dark)
-
-
-def _write_amount(board: Board, content: ChainContent, part: str, columns: _Columns, y: float) -> None:
-    if content.npv is not None:
-        _draw_link(board, columns.total + 0.12, columns.total - _FORK + 0.1, y)
-    if content.parts:
-        cell = content.parts.get(part)
-        text, colour = (cell.text, TONES.get(cell.judgement, NO_TONE).colour) if cell else ("≈ 0", SOFT)
-        board.write(columns.total - _FORK, y - 0.02, text, 24, 2.2, ha="right", color=colour, weight="bold")
-
-
-def _draw_further_part(board: Board, content: ChainContent, part: str, columns: _Columns, y: float) -> None:
-    """Draw the option's cost, or another part of the NPV that has no path."""
-    costs = [
-        content.describe_row(each) for each in ("extra_cost_per_year", "one_off_cost") if part == FROM_COSTS
-    ]
-    if text := _("; ").join(filter(None, costs)) or name_part(part) * (part in content.parts):
-        board.draw_banner(columns.driver, columns.part, y, text)
-        _write_amount(board, content, part, columns, y)
-        _draw_bar(board, content, part, columns, y - 0.28, 0.14)
+    """Draw a part of the NPV as a bar with its sign, on the scale that gains and costs share."""
+    if content.npv is None:
+        return
+    left, right = columns.part + 0.1, columns.total - _FORK
+    _draw_link(board, columns.total + 0.12, right + 0.1, y)
+    if not content.parts:
+        return
+    largest = max(abs(each.value) for each in content.parts.values())
+    cell = content.parts.get(part, Cell(value=0.0))
+    length, tone = (right - left - 0.6) * abs(cell.value) / largest, TONES.get(cell.judgement, NO_TONE)
+    board.axes.barh(y, -length, 0.36, right, color=tone.colour_on_dark)
+    sign = (
+        format_signed(cell.value)[0] + UNCERTAIN_MARK * (not cell.judgement)
+        if cell.value
+        else _("negligible")
+    )
+    board.write(
+        right - length - 0.08,
+        y,
+        sign,
+        22 if cell.value else 15,
+        1.5,
+        ha="right",
+        color=tone.colour,
+        weight="bold",
+    )
+    if label:
+        board.write(right, y - 0.42, label, 14, right - left, ha="right")
 
 
 def _draw_total(board: Board, content: ChainContent, left: float) -> None:
-    """Draw the NPV with what qualifies it, and that of the next best option."""
+    """Draw the NPV with what qualifies it."""
     right, npv, (heading, tone) = WIDTH - MARGIN + 0.1, content.overall[NPV], content.name_total()
     middle, width = (left + right) / 2 + 0.05, right - left - 0.1
     board.draw_banner(left, right, BANNER, heading, tone)
@@ -214,10 +220,6 @@ def _draw_total(board: Board, content: ChainContent, left: float) -> None:
     board.write(middle, BANNER - 1.15, content.quote(npv), 36, width, color=tone.colour, weight="bold")
     rows = filter(None, map(content.overall.get, (NPV_RANGE, PAYBACK_YEAR, BEHIND_YEAR)))
     notes = [(row.label.strip(), content.quote(row)) for row in rows if content.quote(row)]
-    notes += [
-        (_("NPV of “{option}”").format(option=format_option_name(name)), npv.cells[name].text)
-        for name in content.rivals
-    ]
     for at, (label, text) in enumerate(notes):
         y = BANNER - 2 - 1.4 * at
         board.write(middle, y, label, 15, width, lines=3, va="bottom")

@@ -23,6 +23,7 @@ from journeysim.answer.estimates.gain_sources import (
     FROM_COSTS,
     FROM_KEPT,
     FROM_OUTCOMES,
+    FROM_PRICES,
     FROM_SERVED,
     FROM_WON,
     KEPT,
@@ -37,6 +38,7 @@ from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer, rank_rows
 from journeysim.answer.short.cells import AnswerRow, Cell, format_overall, format_row
+from journeysim.answer.short.clauses import format_sum
 from journeysim.answer.short.money_rows import BEHIND_YEAR, PAYBACK_YEAR
 from journeysim.answer.short.notes import write_footer
 from journeysim.answer.short.ranking import Ranking
@@ -45,7 +47,15 @@ from journeysim.answer.short.unasked import write_side_effect_note
 from journeysim.answer.short.verdict import write_verdict
 from journeysim.answer.wording.figures import format_amount
 from journeysim.errors import InputError
-from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_name, use_language
+from journeysim.language import (
+    LocalisedText,
+    _,
+    get_language,
+    gettext_noop,
+    join_sentences,
+    translate_name,
+    use_language,
+)
 from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import FIGURES, LINKS
 from journeysim.report.drawing.formats import format_option_name, label_baseline
@@ -63,7 +73,11 @@ _HEADINGS = {
     "word_of_mouth": (gettext_noop("Less bad talk"), gettext_noop("More bad talk")),
     FROM_KEPT: (gettext_noop("More customers stay"), gettext_noop("Fewer customers stay")),
     FROM_WON: (gettext_noop("More people join"), gettext_noop("Fewer people join")),
-    FROM_SERVED: (gettext_noop("More business"), gettext_noop("Less business")),
+    FROM_SERVED: (
+        gettext_noop("Less business is lost in queues"),
+        gettext_noop("More business is lost in queues"),
+    ),
+    FROM_PRICES: (gettext_noop("Each customer brings in more"), gettext_noop("Each customer brings in less")),
     FROM_OUTCOMES: (gettext_noop("Cases earn more"), gettext_noop("Cases earn less")),
     "money": (gettext_noop("More profit"), gettext_noop("Less profit")),
 }
@@ -72,12 +86,15 @@ _PLAIN_HEADINGS = LINKS | {
     UNSERVED: gettext_noop("Walking out"),
     FROM_KEPT: gettext_noop("Customers kept"),
     FROM_WON: gettext_noop("Customers won"),
-    FROM_SERVED: gettext_noop("Business served"),
+    FROM_SERVED: gettext_noop("Business lost in queues"),
+    FROM_PRICES: gettext_noop("Margin per customer"),
     FROM_OUTCOMES: gettext_noop("Value of outcomes"),
     "money": gettext_noop("Profit uncertain"),
 }
 TURNS = {PAYBACK_YEAR: gettext_noop("Pays back late"), BEHIND_YEAR: gettext_noop("Falls behind later")}
 _MAX_ASKED = 3
+_LEAST_PART = 0.1
+"""A part of the NPV that has no path is drawn only if it has this share of the largest part."""
 _NOT_SERVICE = frozenset({"market", "behaviour", "margin_per_year", "sales_factor"})
 
 
@@ -108,8 +125,19 @@ class ChainContent:
     overall: dict[str, AnswerRow]  # the rows over all customers, by metric
     asked: tuple[AnswerRow, ...]
     npv: Spread | None
-    rivals: tuple[str, ...]  # the next best option, if any
     is_too_few: bool  # whether the verdict says that the simulations are too few to tell
+    costs: str = ""  # in whole sentences; empty in a lesson that an earlier version saved
+
+    def list_further_parts(self) -> list[str]:
+        """Return the parts of the NPV that matter although they have no path, without the costs."""
+        drawn = {FROM_COSTS, *(path.part for path in self.paths)}
+        least = _LEAST_PART * max((abs(cell.value) for cell in self.parts.values()), default=0.0)
+        return [part for part, cell in self.parts.items() if part not in drawn and abs(cell.value) >= least]
+
+    def describe_costs(self) -> str:
+        """Return what the option costs or saves, or nothing if costs play no part."""
+        rows = map(self.describe_row, ("extra_cost_per_year", "one_off_cost"))
+        return self.costs or _("; ").join(filter(None, rows)) or _("Other costs") * (FROM_COSTS in self.parts)
 
     def name_link(self, metric: str, judgement: str, link: str = "") -> tuple[str, Tone]:
         """Return the banner of a metric, or else that of its link."""
@@ -270,10 +298,9 @@ def build_chain_content(run: Run, option: str | None = None) -> ChainContent:
         parts = judge_parts(card, ranking.result) if card.has_npv(ranking.result) else {}
         paths = (*_trace_paths(ranking, parts),)
         drivers = {path.driver.key for path in paths}
-        cause = _choose_cause(ranking, drivers)
+        cause, costs = _choose_cause(ranking, drivers), join_sentences(_describe_costs(ranking))
     asked = [row for row in answer.rows if row.is_asked and row.key not in {cause.key, *drivers}]
     asked.sort(key=lambda row: row.cells[subject].text not in answer.title)
-    proposals = {each.name for each in ranking.card.proposals}
     return ChainContent(
         title=answer.title,
         footer=answer.picture_footer,
@@ -285,9 +312,24 @@ def build_chain_content(run: Run, option: str | None = None) -> ChainContent:
         overall={row.key.metric: row for row in answer.rows if row.key.of_all},
         asked=(*asked[:_MAX_ASKED],),
         npv=ranking.accounts[subject].npv,
-        rivals=tuple(name for name in answer.shown[1:2] if name in proposals - {subject}),
         is_too_few=ranking.decision.verdict is Verdict.TOO_FEW or card.is_single_sample,
+        costs=costs,
     )
+
+
+def _describe_costs(ranking: Ranking) -> Iterator[str]:
+    """Yield a sentence for each of the costs that the answer's table gives."""
+    account = ranking.accounts[ranking.subject]
+    if yearly := account.running_cost:
+        template = _("It costs {amount} more a year.") if yearly > 0 else _("It saves {amount} a year.")
+        yield template.format(amount=format_sum(ranking, yearly))
+    if once := account.one_off_cost:
+        template = _("It costs {amount} once.") if once > 0 else _("It saves {amount} once.")
+        yield template.format(amount=format_sum(ranking, once))
+    if not (yearly or once) and ranking.result in ranking.card.proposals:
+        yield (
+            _("No cost has been entered for it.") if account.is_cost_missing else _("It costs nothing extra.")
+        )
 
 
 def _choose_cause(ranking: Ranking, drivers: set[MetricKey]) -> AnswerRow:

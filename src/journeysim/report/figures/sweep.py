@@ -29,8 +29,11 @@ from journeysim.utils.tones import (
     TONES,
     Tone,
 )
+from journeysim.utils.units import FloatArray
 
-_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.2, 5.3, 0.6, 1.15
+_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.3, 5.3, 0.6, 1.15
+_LINE_MARKERS = "^vPX<>*"
+"""Shapes that tell several lines apart without their colours. Dots and diamonds are taken."""
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
 _RANGE: Mapping[str, Any] = {"color": NO_TONE.colour_on_dark, "marker": "s"}
 _Styles = Mapping[str, Mapping[str, Any]]
@@ -61,23 +64,14 @@ def plot_sweep(
         board.draw_legend(legend)
         keys = [key for key in first if all(key in each for each in others)]
         edges = np.linspace(MARGIN, WIDTH - MARGIN, len(keys) + 1)
-        for key, left, right in zip(keys, edges, edges[1:], strict=False):
-            board.draw_banner(left, right, BANNER, _(LINKS[first[key].row.link]))
-            board.write(
-                (left + right) / 2,
-                BANNER - 0.4,
-                first[key].row.label,
-                16,
-                right - left - 0.3,
-                lines=2,
-                va="top",
-            )
-            board.write(
-                (left + right) / 2, _FLOOR - 0.95, content.key, 15, right - left - 0.3, lines=2, va="top"
-            )
-            _draw_panel(
-                board, content, key, styles, _place_points(content.points, left + _INSET, right - _INSET)
-            )
+        with board.explain_marks():
+            for key, left, right in zip(keys, edges, edges[1:], strict=False):
+                middle, width, row = (left + right) / 2, right - left - 0.3, first[key].row
+                board.draw_banner(left, right, BANNER, _(LINKS[row.link]))
+                board.write(middle, BANNER - 0.4, row.label, 16, width, lines=2, va="top")
+                board.write(middle, _FLOOR - 0.95, content.key, 15, width, lines=2, va="top")
+                places = _place_points(content.points, left + _INSET, right - _INSET)
+                _draw_panel(board, content, key, styles, places)
     return figure
 
 
@@ -85,6 +79,7 @@ def _choose_styles(content: SweepContent) -> _Styles:
     """Return the mark of the baseline, of each line and of any option outside the grid, by name."""
     lines = dict.fromkeys(each.line for each in content.points if each.place is not None)
     colours = cycle(SEVERAL_OPTION_COLOURS if len(lines) > 1 else [OPTION_COLOUR])
+    markers = cycle(_LINE_MARKERS if len(lines) > 1 else "o")
     return {
         **{
             each.line: {"color": OPTION_COLOUR, "marker": "D"}
@@ -92,7 +87,7 @@ def _choose_styles(content: SweepContent) -> _Styles:
             if each.place is None
         },
         content.baseline: {"color": BASELINE_COLOUR},
-        **{line: {"color": next(colours)} for line in lines},
+        **{line: {"color": next(colours), "marker": next(markers)} for line in lines},
     }
 
 
@@ -145,12 +140,22 @@ def _draw_panel(
             for side in ((-gap, gap) if at < zero else (gap, -gap))
             if all(side * each <= 0 for each in near)
         ]
-        labels.append((x[point], [at + side for side in sides], cells[point].text, style))
+        heights = [_clear_range(at, side, band) for side in sides]
+        labels.append((x[point], heights, cells[point].text, style))
     ticks = {x[each]: each.tick for each in order}
     labels += [
         (at, (_FLOOR - 0.58, _FLOOR - 0.83)[: 1 + (len(ticks) < 7)], text, {}) for at, text in ticks.items()
     ]
-    _write_labels(board, labels, [(x[each], y[each], 0.05) for each in x if y[each] > 0])
+    marks = [(x[each], y[each], 0.05) for each in x if y[each] > 0]
+    crossings = [(x[each], zero, 0.1) for each, span in ranges.items() if span and span[0] < 0 < span[1]]
+    _write_labels(board, labels, [*marks, *crossings])
+
+
+def _clear_range(y: float, offset: float, band: FloatArray) -> float:
+    """Return the height of a label at an offset from its point, or further out if it would hide the range."""
+    if offset > 0:
+        return float(max([y, *(band - 0.1)]) + offset)
+    return float(min([y, *(band + 0.1)]) + offset)
 
 
 def _choose_label_style(point: Point, tone: Tone | None) -> Mapping[str, Any]:
