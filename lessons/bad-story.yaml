@@ -6,7 +6,7 @@
 
 lesson: A bad story
 journey: ../journeys/city-branch.yaml
-seed: 12
+seed: 35
 ask: At lunch only two windows are open. How many more people hear a bad story about us tonight?
 guesses:
   - about 5
@@ -52,7 +52,7 @@ say:
 then: complaints
 expect:
   told_bad:
-    difference_at_least: 25
+    difference_at_least: 33
     difference_at_most: 85
   gave_up:
     ratio_at_least: 2
