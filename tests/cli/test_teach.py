@@ -40,14 +40,10 @@ def test_scenario_gives_one_lesson_per_option(tmp_path: Path) -> None:
     assert done.stdout.startswith("demo.html: ")
     page = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))
     assert [lesson["lesson"] for lesson in page["lessons"]] == list(names)
-    assert [lesson["guesses"][lesson["right"] - 1] for lesson in page["lessons"]] == [
-        "more than today",
-        "fewer than today",
-        "the same as today",
-    ]
-    assert page["lessons"][0]["ask"] == f"{names[0]}. How many give up and leave?"
+    assert [lesson["news"] for lesson in page["lessons"]] == ["bad", "good", ""]
+    assert page["lessons"][0]["ask"].startswith(f"{names[0]}. Today ")
     assert page["lessons"][1]["sides"][1]["name"] == names[1]
-    assert page["lessons"][0]["reveal"].endswith("* more than today.")
+    assert "The mean wait stays at" in page["lessons"][2]["reveal"]
     gave_up = [[median(side) for side in lesson["each_day"]] for lesson in page["lessons"]]
     today = gave_up[0][0]
     assert gave_up[0][1] > today > gave_up[1][1]

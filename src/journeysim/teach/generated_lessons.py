@@ -11,10 +11,6 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer.assumed_customers import estimate_customers
-from journeysim.answer.decision.changes import compare_definitions
-from journeysim.answer.decision.records import Terms
-from journeysim.answer.wording.figures import format_need
-from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.branch.cases.warm_up import count_warm_up_days
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
@@ -25,9 +21,9 @@ from journeysim.journey.yaml.reader import Document
 from journeysim.language import (
     Language,
     _,
-    capitalise,
     get_language,
     gettext_noop,
+    join_sentences,
     translate_name,
     use_language,
 )
@@ -35,7 +31,8 @@ from journeysim.running.progress import Progress
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.scenario_loader import scenario_from_journey, what_if
 from journeysim.scenario.unasked_changes import keep_bookings
-from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
+from journeysim.teach.guesses import write_guesses
+from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import (
     TODAY,
     Lesson,
@@ -44,43 +41,44 @@ from journeysim.teach.lesson_loader import (
     has_same_structure,
     parse_lesson,
 )
-from journeysim.teach.lesson_numbers import PairedMetrics, find_typical_seed, simulate_lesson
+from journeysim.teach.lesson_numbers import LessonResults, PairedMetrics, find_typical_seed, simulate_lesson
+from journeysim.teach.option_changes import describe_option
+from journeysim.teach.playback import WAIT
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
 GAME_LESSON = Path("who-eats-at-noon")
 
-_ANSWERS = (
-    gettext_noop("{n} fewer than today."),
-    gettext_noop("The same number as today."),
-    gettext_noop("{n} more than today."),
-)
 _TEXTS = {
     "gave_up": (
-        gettext_noop("{option}. How many give up and leave?"),
+        gettext_noop("{option}. Today {before} give up and leave. How many will with this change?"),
+        gettext_noop("*{now}* give up, against {before} today."),
         gettext_noop(
             "On a typical day {median:gave_up:today} give up. With this change: {median:gave_up:changed}."
         ),
     ),
     "hung_up": (
-        gettext_noop("{option}. How many hang up before anyone answers?"),
+        gettext_noop("{option}. Today {before} hang up unanswered. How many will with this change?"),
+        gettext_noop("*{now}* hang up, against {before} today."),
         gettext_noop(
             "On a typical day {median:gave_up:today} hang up. With this change: {median:gave_up:changed}."
         ),
     ),
     "unhappy": (
-        gettext_noop("{option}. How many go home dissatisfied?"),
+        gettext_noop("{option}. Today {before} go home dissatisfied. How many will with this change?"),
+        gettext_noop("*{now}* go home dissatisfied, against {before} today."),
         gettext_noop(
             "Dissatisfied on a typical day: {median:unhappy:today}. "
             "With this change: {median:unhappy:changed}."
         ),
     ),
 }
-"""The question and the typical-day sentence of a generated lesson, by topic."""
+"""The question, the answer and the typical-day sentence of a generated lesson, by topic."""
+_NEWS = {-1: "good", 0: "", 1: "bad"}
+"""What it means that a count falls, stays or rises."""
 _ONE_FEWER_LABEL = gettext_noop("One fewer: {staff}")
 _FAILURE_LABEL = gettext_noop("{touchpoint}: {share} fail")
 _DURATION_LABEL = gettext_noop("{touchpoint}: {n} min")
-_NO_CHANGE_GUESS = 1
 _YEAR_ANSWER_POSITIONS = (2, 3, 1)
 """The position of the right guess about the year, for consecutive lessons."""
 
@@ -120,7 +118,7 @@ def generate_lessons(
                 for option in others
                 if has_same_structure(today.journey, option.journey)
             ]
-        lessons = [replace(each, change=_describe_option(scenario, each.changed)) for each in lessons]
+        lessons = [replace(each, change=describe_option(scenario, each.changed)) for each in lessons]
     if not lessons:
         problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
         raise InputError([Problem(scenario.name, 0, 0, "", problem)])
@@ -136,25 +134,6 @@ def generate_lessons(
         )
         for lesson, right in zip(lessons, cycle(_YEAR_ANSWER_POSITIONS))
     ]
-
-
-def _describe_option(scenario: Scenario, option: Option) -> str:
-    """Say what an option does, in its author's words if there are any."""
-    if option.description:
-        return translate_name(option.description)
-    before = scenario.baseline_option.journey.staff
-    helps = {
-        join_path("staff", name, "serves"): _("{staff} also serve the queue “{queue}”").format(
-            staff=format_need(name),
-            queue=_(", ").join(format_need(each) for each in group.serves if each not in before[name].serves),
-        )
-        for name, group in option.journey.staff.items()
-        if name in before and {*group.serves} > {*before[name].serves}
-    }
-    changes = compare_definitions(scenario, scenario.baseline_option, option)
-    others = [each for each in changes if each.facts.get("key") not in helps]
-    clauses = [*helps.values(), *phrase_findings(others, Terms.of(scenario))]
-    return capitalise(_("; ").join(clauses)) + _(".") if clauses else ""
 
 
 def build_change_scenario(journey: Journey, settings: Sequence[str]) -> Scenario:
@@ -260,7 +239,7 @@ def _build_option_lesson(
         "gave_up", scenario, today, option, start_progress(option.name, gettext_noop("days"))
     )
     typical = simulate_lesson(lesson).typical
-    if _find_right_guess(typical, "gave_up") == _NO_CHANGE_GUESS != _find_right_guess(typical, "unhappy"):
+    if not _find_direction(typical, "gave_up") and _find_direction(typical, "unhappy"):
         lesson = _build_pile_lesson("unhappy", scenario, today, option)
     return lesson
 
@@ -269,20 +248,21 @@ def _build_pile_lesson(
     pile: str, scenario: Scenario, today: Option, option: Option, progress: Progress | None = None
 ) -> Lesson:
     """Build a training lesson that asks how many customers give up or leave unhappy on a typical day."""
-    question, typical = _TEXTS["hung_up" if pile == "gave_up" and today.journey.is_phone_line else pile]
+    topic = "hung_up" if pile == "gave_up" and today.journey.is_phone_line else pile
+    question, answer, typical = map(_, _TEXTS[topic])
+    # The texts and guesses are completed once the days have been simulated.
     file = LessonFile.model_validate(
         {
             "lesson": translate_name(option.name),
             "language": str(get_language()),
             "journey": {},
             "seed": scenario.seed,
-            "ask": _(question),
-            "guesses": [_(guess) for guess in GUESSES],
+            "ask": question,
+            "guesses": write_guesses(0, 0)[0],
             "right": 1,
             "changed": {},
             "show": {**_format_playback_hours(today), "pile": pile},
-            "reveal": _(_ANSWERS[_NO_CHANGE_GUESS]),
-            "typical": _(typical),
+            "reveal": answer,
         }
     )
     # model_construct skips the length limit, because option names in a scenario can be longer.
@@ -299,17 +279,47 @@ def _build_pile_lesson(
         file, option.name, None, replace(scenario, options=(today, option)), None, Document({}, "")
     )
     results = simulate_lesson(lesson, progress)
-    right = _find_right_guess(results.typical, pile)
-    # The day shown must agree with the typical day, or the answer would contradict the right guess.
-    agreeing = [
-        seed
-        for seed, (_whole, watched) in results.by_seed.items()
-        if _find_right_guess(watched, pile) == right
-    ]
-    seed = find_typical_seed(lesson, results, agreeing)
-    answer = _(_ANSWERS[_find_right_guess(results.by_seed[seed][1], pile)]).format(n=f"{{difference:{pile}}}")
-    of_day = {"seed": seed, "right": right + 1, "reveal": answer}
-    return replace(lesson, file=file.model_copy(update=of_day), news=("good", "", "bad")[right])
+    seed = find_typical_seed(lesson, results, _list_agreeing_days(results, pile))
+    shown = results.by_seed[seed][1]
+    before, now = round(shown.today[pile]), round(shown.changed[pile])
+    guesses, right = write_guesses(before, now)
+    of_day = {
+        "seed": seed,
+        "ask": question.format(option="{option}", before=f"{before:,}"),
+        "guesses": guesses,
+        "right": right,
+        "reveal": join_sentences(
+            [answer.format(now=f"{now:,}", before=f"{before:,}"), _describe_wait(shown)]
+        ),
+        "typical": join_sentences([typical, _describe_wait(results.typical)]),
+    }
+    return replace(lesson, file=file.model_copy(update=of_day), news=_NEWS[_find_direction(shown, pile)])
+
+
+def _list_agreeing_days(results: LessonResults, pile: str) -> list[int]:
+    """Return the days on which the count moves as on a typical day, and if possible the wait too."""
+
+    def list_days(*metrics: str) -> list[int]:
+        return [
+            seed
+            for seed, (_whole, watched) in results.by_seed.items()
+            if all(
+                _find_direction(watched, name) == _find_direction(results.typical, name) for name in metrics
+            )
+        ]
+
+    return list_days(pile, WAIT) or list_days(pile)
+
+
+def _describe_wait(sides: PairedMetrics) -> str:
+    """Say how the mean wait changes."""
+    before, now = (_("{n} min").format(n=f"{side[WAIT]:.1f}") for side in (sides.today, sides.changed))
+    sentences = {
+        -1: _("The mean wait falls from {before} to {now}."),
+        0: _("The mean wait stays at {now}."),
+        1: _("The mean wait rises from {before} to {now}."),
+    }
+    return sentences[_find_direction(sides, WAIT)].format(before=before, now=now)
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:
@@ -328,12 +338,10 @@ def _describe_invisible_change(journey: Journey, other: Journey) -> str:
     return ""
 
 
-def _find_right_guess(sides: PairedMetrics, pile: str) -> int:
-    """Return the index of the multiple-choice answer that matches the simulated result.
-
-    The index is into `GUESSES` and `_ANSWERS`. The rounded counts of both branches are compared.
-    """
-    return _NO_CHANGE_GUESS + int(np.sign(round(sides.changed[pile]) - round(sides.today[pile])))
+def _find_direction(sides: PairedMetrics, metric: str) -> int:
+    """Return -1, 0 or 1 if a metric falls, stays or rises, when it is rounded as the lesson shows it."""
+    decimals = 1 if metric == WAIT else 0
+    return int(np.sign(round(sides.changed[metric], decimals) - round(sides.today[metric], decimals)))
 
 
 def _format_playback_hours(option: Option) -> dict[str, str]:

@@ -4,30 +4,35 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from math import isnan
 
 from journeysim.animation import build_animation
+from journeysim.animation.scene import find_main_wait
 from journeysim.answer.run_result import Run
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.journey.yaml.reader import Document
-from journeysim.language import _, get_language, gettext_noop
+from journeysim.language import _, capitalise, get_language, gettext_noop, join_sentences
 from journeysim.report.drawing import build_slide
+from journeysim.report.drawing.formats import ShownValue
+from journeysim.report.drawing.slide.content import SlideContent
 from journeysim.scenario.scenario import Option, Scenario
-from journeysim.teach.lesson import GUESSES, ChangedFile, LessonFile, SideFile
+from journeysim.teach.guesses import write_guesses
+from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import Lesson
 from journeysim.teach.progress import ProgressFactory
 from journeysim.teach.year_projection import run_year
 
 _TOPICS = {
     "gave_up": (
-        gettext_noop("{option}. How many give up on the way?"),
+        gettext_noop("{option}. Today {before} of 100 give up on the way. How many will with this change?"),
         gettext_noop("On average *{now}* of 100 give up, instead of {before}."),
     ),
     "finished": (
-        gettext_noop("{option}. How many get it done?"),
+        gettext_noop("{option}. Today {before} of 100 get it done. How many will with this change?"),
         gettext_noop("On average *{now}* of 100 get it done, instead of {before}."),
     ),
     "dissatisfied": (
-        gettext_noop("{option}. How many end dissatisfied?"),
+        gettext_noop("{option}. Today {before} of 100 end dissatisfied. How many will with this change?"),
         gettext_noop("On average *{now}* of 100 end dissatisfied, instead of {before}."),
     ),
 }
@@ -59,20 +64,44 @@ def _build_lesson(run: Run, pair: Scenario) -> Lesson:
     before, after = content.bands
     topic = next((key for key in _TOPICS if after.totals[key].is_changed), "gave_up")
     (question, answer), total = map(_, _TOPICS[topic]), after.totals[topic]
-    right = 3 if total.value > total.before else 1
+    today = before.totals[topic]
+    guesses, right = write_guesses(_read_count(today), _read_count(total), 100)
+    news = "good" if (total.value > today.value) == (topic == "finished") else "bad"
     if not total.is_changed:
-        right, answer = 2, _("No clear difference: on average {now} of 100, and {before} today.")
+        news, answer = "", _("No clear difference: on average {now} of 100, and {before} today.")
     # model_construct skips the length limits, because the names in a scenario can be longer.
     file = LessonFile.model_construct(
         lesson=after.title,
         journey=pair.name,
         language="zh" if get_language() == "zh" else "en",
-        ask=question,
-        guesses=tuple(map(_, GUESSES)),
+        ask=question.format(option="{option}", before=today.text),
+        guesses=guesses,
         right=right,
         today=SideFile.model_construct(name=before.title),
         changed=ChangedFile.model_construct(name=after.title),
-        reveal=answer.format(now=total.text, before=before.totals[topic].text),
+        reveal=join_sentences([answer.format(now=total.text, before=today.text), *_describe_wait(content)]),
     )
-    news = ("good", "", "bad")[3 - right if topic == "finished" else right - 1]
     return Lesson(file, name, None, pair, None, Document({}, ""), build_animation(run, content), news=news)
+
+
+def _read_count(total: ShownValue) -> int:
+    """Return the whole number of 100 that a total shows."""
+    if total.text.isdigit():
+        return int(total.text)
+    return 0 if isnan(total.value) else round(100 * total.value)
+
+
+def _describe_wait(content: SlideContent) -> list[str]:
+    """Say how the main wait changes, if both options have one."""
+    column = find_main_wait(content)
+    if column is None:
+        return []
+    before, now = (band.cells[column].duration_min for band in content.bands)
+    if isnan(before.value - now.value):
+        return []
+    sentence = _("{wait} still takes about {now}.")
+    if now.is_changed:
+        sentence = _("{wait} takes {now} instead of {before}.")
+    # A lesson's texts keep braces for placeholders.
+    name = content.columns[column].name.replace("{", "(").replace("}", ")")
+    return [capitalise(sentence.format(wait=name, now=now.text, before=now.before_text))]

@@ -266,12 +266,12 @@ def test_lesson_schema_file_is_up_to_date() -> None:
 
 
 def test_generated_lesson_shows_a_day_that_matches_its_answer() -> None:
-    """A small effect can vanish on a single day, which would contradict the right guess."""
+    """A small effect can vanish on a single day, which would contradict the typical day."""
     for factor in (0.94, 0.97, 1.03, 1.06):
         (lesson,) = generate_lessons(
             what_if(small_lesson().today.journey, {"Today": {}, "Other": {"arrivals.volume_factor": factor}})
         )
-        shown = simulate_lesson(lesson).shown
-        assert lesson.file.show is not None
-        difference = round(shown.compute_difference(lesson.file.show.pile))
-        assert lesson.file.right == 2 + (difference > 0) - (difference < 0), factor
+        results, pile = simulate_lesson(lesson), lesson.file.show.pile
+        for sides in (results.shown, results.typical):
+            difference = round(sides.changed[pile]) - round(sides.today[pile])
+            assert lesson.news == ("bad" if difference > 0 else "good" if difference else ""), factor

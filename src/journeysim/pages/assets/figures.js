@@ -4,7 +4,7 @@ const INK = "#18222c";
 // The visit outcomes, followed by the people told about a bad visit.
 const PILES = ["gave_up", "unhappy", "fine", "told_bad"];
 const [GAVE_UP, UNHAPPY, FINE, TOLD_BAD] = [0, 1, 2, 3];
-const PILE_LABELS = ["gave up", "dissatisfied", "satisfied", "bad stories heard"];
+const PILE_LABELS = ["gave up", "dissatisfied", "satisfied", "heard a bad story"];
 const colours = {};
 const spriteCache = new Map();
 

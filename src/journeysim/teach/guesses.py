@@ -1,0 +1,32 @@
+"""The guesses of a generated lesson, which ask for the size of an effect."""
+
+from __future__ import annotations
+
+from math import inf
+
+from journeysim.language import _
+from journeysim.teach.lesson import MAX_GUESSES
+
+_STEPS_PER_EFFECT = MAX_GUESSES - 1
+"""Guesses are so far apart that they can span the whole effect."""
+_STEPS_PER_COUNT = 5
+"""Around a small effect they stay a fifth of the count apart, because nobody can guess more finely."""
+
+
+def list_counts_to_guess(before: int, now: int, maximum: float = inf) -> list[int]:
+    """Return evenly spaced counts from 0 to ``maximum``, in rising order, one of which is ``now``.
+
+    Its position varies with the counts, so that the audience cannot learn it.
+    """
+    step = max(1, abs(now - before) // _STEPS_PER_EFFECT, int(min(now, maximum - now)) // _STEPS_PER_COUNT)
+    rungs = {int(min(max(now + steps * step, 0), maximum)) for steps in range(1 - MAX_GUESSES, MAX_GUESSES)}
+    counts = sorted(count for count in rungs if count == now or 2 * abs(count - now) > step)
+    first = (before + now) % max(1, len(counts) - MAX_GUESSES + 1)
+    return counts[first : first + MAX_GUESSES]
+
+
+def write_guesses(before: int, now: int, maximum: float = inf) -> tuple[tuple[str, ...], int]:
+    """Return the guesses for a count that changes, and the position of the right one, from 1."""
+    counts = list_counts_to_guess(before, now, maximum)
+    texts = (_("about {n}").format(n=f"{count:,}") if count else _("hardly anybody") for count in counts)
+    return tuple(texts), counts.index(now) + 1

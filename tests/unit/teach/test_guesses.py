@@ -1,0 +1,143 @@
+"""The guess that a lesson ticks, and what a generated lesson says before and after it."""
+
+from __future__ import annotations
+
+import re
+from itertools import product
+from math import inf
+
+import pytest
+from tests.support.pages.small_lesson import small_lesson
+
+from journeysim.language import use_language
+from journeysim.scenario.scenario_loader import load_scenario, what_if
+from journeysim.teach import LessonPage, simulate_lesson
+from journeysim.teach.generated_lessons import generate_lessons
+from journeysim.teach.guesses import list_counts_to_guess
+from journeysim.teach.option_changes import describe_option
+
+CARDS = """
+scenario: Cards
+days: 20
+replications: 3
+journey:
+  journey: Card
+  hours: {mon-fri: 09:00-12:00}
+  arrivals: 4 per hour
+  staff: {clerks: 2}
+  outcomes: {active: {kind: success}}
+  touchpoints:
+    申请:
+      served_by: clerks
+      service_time: {exponential: {mean: 5 min}}
+      next: {name: 寄卡, to: 到店, after: 6 days, patience: 9 days}
+    到店: {served_by: clerks, service_time: 4 min, next: [{to: leave, outcome: active}]}
+options:
+  Today: {}
+  Other: {set: {CHANGE}}
+"""
+SOONER = "touchpoints.申请.next.寄卡.after: 2 days"
+
+
+def load_cards(folder, change):
+    (folder / "cards.yaml").write_text(CARDS.replace("CHANGE", change), encoding="utf-8")
+    return load_scenario(folder / "cards.yaml")
+
+
+def build_data(lessons):
+    return LessonPage(lessons).build_document().lessons[0]
+
+
+def read_numbers(text):
+    return [float(each) for each in re.findall(r"\d+(?:\.\d+)?", text)]
+
+
+def assert_nearest_is_ticked(shown):
+    revealed = read_numbers(shown["reveal"])[0]
+    distances = [abs(sum(read_numbers(guess)) - revealed) for guess in shown["guesses"]]
+    assert len(distances) == 4
+    assert distances.pop(shown["right"] - 1) < min(distances)
+
+
+@pytest.mark.parametrize("maximum", [100, inf])
+def test_there_are_always_four_possible_counts_with_the_answer_in_any_position(maximum):
+    positions = set()
+    for before, now in product(range(101), repeat=2):
+        counts = list_counts_to_guess(before, now, maximum)
+        assert len(set(counts)) == 4
+        assert 0 <= counts[0] < counts[-1] <= maximum
+        positions.add(counts.index(now))
+    assert positions == {0, 1, 2, 3}
+
+
+def test_direction_alone_does_not_give_the_answer_away():
+    for before, now in ((21, 4), (10, 28), (6, 0), (40, 30)):
+        counts = list_counts_to_guess(before, now)
+        assert sum((count - before) * (now - before) > 0 for count in counts) >= 2
+
+
+@pytest.mark.parametrize("right", [1, 2])
+def test_written_lesson_ticks_the_guess_that_its_author_chose(right):
+    lesson = small_lesson(("[none, many]", "[about 1, about 900]"), ("right: 2", f"right: {right}"))
+    assert build_data([lesson])["right"] == right
+
+
+@pytest.mark.parametrize(("tellers", "verb"), [(1, "rises"), (6, "falls")])
+def test_generated_lesson_asks_for_a_count_and_gives_the_wait(tellers, verb):
+    options = {"Today": {}, "Other": {"staff.tellers.count": tellers}}
+    (lesson,) = generate_lessons(what_if(small_lesson().today.journey, options))
+    shown, results = build_data([lesson]), simulate_lesson(lesson)
+    before, now = results.shown.today["gave_up"], results.shown.changed["gave_up"]
+    assert read_numbers(shown["ask"]) == [before]
+    assert read_numbers(shown["reveal"])[:2] == [now, before]
+    assert_nearest_is_ticked(shown)
+    for key, sides in (("reveal", results.shown), ("typical", results.typical)):
+        old, new = sides.today["wait_mean_min"], sides.changed["wait_mean_min"]
+        assert shown[key].endswith(f"The mean wait {verb} from {old:.1f} min to {new:.1f} min.")
+
+
+@pytest.mark.slow
+def test_lesson_about_several_visits_asks_for_a_count_and_gives_the_wait(tmp_path):
+    shown = build_data(generate_lessons(load_cards(tmp_path, SOONER)))
+    _now, _hundred, before, new_wait, old_wait = read_numbers(shown["reveal"])
+    assert read_numbers(shown["ask"]) == [before, 100]
+    assert 2 <= new_wait < 4 < old_wait
+    assert_nearest_is_ticked(shown)
+
+
+@pytest.mark.parametrize(
+    ("change", "english", "chinese"),
+    [
+        (SOONER, 'The time for "寄卡" shortened from 6 days to 2 days.', "“寄卡”的时间由 6 天缩短为 2 天。"),
+        (
+            "touchpoints.申请.next.到店.after: 8 days",
+            "Delay from 申请 to 到店 lengthened from 6 days to 8 days.",
+            "从“申请”到“到店”的间隔由 6 天延长到 8 天。",
+        ),
+        (
+            "touchpoints.申请.service_time: -20%",
+            "Service time at 申请 shortened from 5 min to 4 min.",
+            "申请的办理时长由 5 分钟缩短为 4 分钟。",
+        ),
+        (
+            "touchpoints.到店.failure_rate: 5%",
+            "Share that fails at 到店 changed from 0% to 5%.",
+            "到店未办成的比例由 0% 改为 5%。",
+        ),
+        (
+            "arrivals: 7 per hour",
+            "Arrivals changed from 4 per hour to 7 per hour.",
+            "客流由每小时 4 位改为每小时 7 位。",
+        ),
+        (
+            "touchpoints.到店.wrap_up: 1 min",
+            "Wrap-up time at 到店 set to 1 min.",
+            "到店的事后处理时长设为 1 分钟。",
+        ),
+    ],
+)
+def test_change_has_its_old_value_beside_the_new(tmp_path, change, english, chinese):
+    scenario = load_cards(tmp_path, change)
+    assert describe_option(scenario, scenario.options[1]) == english
+    with use_language("zh"):
+        assert describe_option(scenario, scenario.options[1]) == chinese
