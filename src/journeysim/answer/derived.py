@@ -20,12 +20,8 @@ class Curve(NamedTuple):
     high: FloatArray
 
 
-def estimate_retention(metrics: pl.DataFrame) -> dict[str, dict[str, Curve]]:
-    """Return the share of the initial customers who remain, from month 0, by segment and option.
-
-    The segment "" stands for all customers. Every curve ends at the mean of ``retained_fraction``, and there
-    are none without a market.
-    """
+def compute_retained_shares(metrics: pl.DataFrame) -> pl.DataFrame:
+    """Return the monthly rows of ``retained``, with each value as a share of the initial customers."""
     keys = ["name", "option", "replication"]
     metrics = metrics.filter(pl.col("scope").is_in(["all", "segment"]))
     retained = metrics.filter(pl.col("month") > 0, metric="retained")
@@ -33,8 +29,18 @@ def estimate_retention(metrics: pl.DataFrame) -> dict[str, dict[str, Curve]]:
     fraction = metrics.filter(metric="retained_fraction", month=0).select(*keys, fraction="value")
     share = pl.col("value") / pl.col("value").sort_by("month").last().over(keys) * pl.col("fraction")
     shares = retained.join(fraction, on=keys, maintain_order="left").with_columns(value=share.fill_nan(None))
+    return shares.drop_nulls("value")
+
+
+def estimate_retention(metrics: pl.DataFrame) -> dict[str, dict[str, Curve]]:
+    """Return the share of the initial customers who remain, from month 0, by segment and option.
+
+    The segment "" stands for all customers. Every curve ends at the mean of ``retained_fraction``, and there
+    are none without a market.
+    """
     curves: dict[str, dict[str, Curve]] = {}
-    for (name, option), rows in shares.drop_nulls("value").group_by("name", "option", maintain_order=True):
+    shares = compute_retained_shares(metrics)
+    for (name, option), rows in shares.group_by("name", "option", maintain_order=True):
         by_month = rows.pivot("replication", index="month", values="value").sort("month")
         means = [
             (each.mean, each.low, each.high) for each in estimate_means(by_month.drop("month").to_numpy())

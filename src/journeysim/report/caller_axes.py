@@ -19,6 +19,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.gridspec import SubplotSpec
 from matplotlib.text import Text
+from matplotlib.transforms import Bbox
 from numpy.typing import NDArray
 
 AxesLike = Axes | Sequence[Axes] | NDArray[np.object_]
@@ -40,6 +41,10 @@ class TargetAxes:
         assert self.axes[0].figure is not None
         figure: Figure = self.axes[0].figure.figure
         return figure
+
+    def measure_width_in(self) -> float:
+        """Return the width that the axes span together, in inches."""
+        return float(Bbox.union([axes.bbox for axes in self.axes]).width / self.figure.dpi)
 
     def allocate_panels(
         self, count: int, divide: Callable[[SubplotSpec], Sequence[SubplotSpec]]

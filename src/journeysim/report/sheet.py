@@ -31,7 +31,7 @@ from matplotlib.ticker import Formatter
 
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
-from journeysim.language import lazy_format, translate_name
+from journeysim.language import _, lazy_format, translate_name
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.fonts import list_font_families
@@ -44,8 +44,8 @@ from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTIO
 from journeysim.utils.units import FloatArray
 
 # Each colour has its own dash pattern and marker for greyscale printing.
-DASHES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)), (0, (1, 1)), (0, (8, 2)))
-MARKERS = ("o", "s", "^", "D", "v", "P", "X")
+DASHES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)), (0, (1, 1)), (0, (8, 2)), (0, (3, 3)))
+MARKERS = ("o", "s", "^", "D", "v", "P", "X", "*")
 TEXT_COLOUR = "#222222"
 
 _REPRODUCIBLE_METADATA: dict[str, dict[str, None]] = {
@@ -80,13 +80,15 @@ def make_dot_styles(count: int) -> list[dict[str, Any]]:
 def _pair_with_colours(others: Sequence[Any], count: int) -> Iterator[tuple[str, Any]]:
     """Yield ``count`` pairs of a colour and a dash pattern or marker, to tell plotted series apart.
 
-    The first series is the baseline. The pairing shifts each time the colours repeat.
+    The first series is the baseline, and no other has its colour. The pairing shifts each time the colours
+    repeat.
     """
-    few = {1: (TEXT_COLOUR,), 2: (BASELINE_COLOUR, OPTION_COLOUR)}
-    colours = few.get(count, (BASELINE_COLOUR, *SEVERAL_OPTION_COLOURS))
-    for number in range(count):
+    if count:
+        yield BASELINE_COLOUR if count > 1 else TEXT_COLOUR, others[0]
+    colours = SEVERAL_OPTION_COLOURS if count > 2 else (OPTION_COLOUR,)
+    for number in range(count - 1):
         turn, colour = divmod(number, len(colours))
-        yield colours[colour], others[(colour + turn) % len(others)]
+        yield colours[colour], others[(1 + colour + turn) % len(others)]
 
 
 def get_image_format(path: Path) -> str:
@@ -139,6 +141,11 @@ WIDTH_IN = 7.2
 
 _COLUMNS_PER_INCH = 12.5
 """Characters of 9 pt text per inch."""
+_TITLE_COLUMNS_PER_INCH = 10
+_MAX_TITLE_LINES = 8
+"""Enough for a finding about an option with a long name, whose reservation comes last."""
+_NOTE_COLUMNS_PER_INCH = 15.9
+_NOTE_COLOUR = "#555555"
 
 _HEAT_MAP_COLOURS = LinearSegmentedColormap.from_list(
     "journeysim", ("#FFFFFF", "#9CC7E2", COLOURS[0], "#00304D")
@@ -163,13 +170,15 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
     )
     if ax is not None:
         target = parse_target_axes(ax)
+        columns = int(np.clip(target.measure_width_in() * _COLUMNS_PER_INCH, 36, 90))
         with quiet_style(), small_text, use_target_axes(target):
             yield target.figure
-            lines = f"{wrap_label(title, 60)}\n{describe_guesses()}".rstrip()
+            lines = f"{wrap_label(title, columns, _MAX_TITLE_LINES)}\n{describe_guesses()}".rstrip()
             target.apply_title_and_fonts(lines, list_font_families(lines + _collect_text(*target.axes)))
         return
     with use_own_style(), small_text:
-        lines = f"{wrap_label(title, int(WIDTH_IN * 10), lines=3)}\n{describe_guesses()}".rstrip()
+        columns = int(WIDTH_IN * _TITLE_COLUMNS_PER_INCH)
+        lines = f"{wrap_label(title, columns, _MAX_TITLE_LINES)}\n{describe_guesses()}".rstrip()
         figure = OwnFigure(figsize=(WIDTH_IN, height_in + 0.2 * lines.count("\n")), layout="constrained")
         figure.suptitle(lines, x=0.01, ha="left", fontweight="bold", fontsize=11)
         yield figure
@@ -178,6 +187,11 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
                 text.set_fontfamily(families)
         # Ticks use the style that is active when they are first drawn.
         figure.draw_without_rendering()
+
+
+def name_subject(title: str, name: str | None) -> str:
+    """Add the name of an option or place, if there is one, to a title."""
+    return _("{subject}: {text}").format(subject=title, text=translate_name(name)) if name else title
 
 
 def _collect_text(*artists: Artist) -> str:
@@ -243,11 +257,13 @@ def label_rows(axes: Axes, names: Sequence[str]) -> None:
     set_number_formatter(axes.xaxis)
 
 
-def draw_lines_with_bands(axes: Axes, curves: Mapping[str, Sequence[FloatArray]]) -> None:
+def draw_lines_with_bands(
+    axes: Axes, curves: Mapping[str, Sequence[FloatArray]], styles: Sequence[dict[str, Any]] = ()
+) -> None:
     """Draw each curve as a line with a confidence band, from its x values, means and bounds."""
-    opacity = max(0.06, 0.2 - 0.03 * len(curves))
+    opacity = max(0.06, 0.2 - 0.03 * sum(bool((low < high).any()) for *_line, low, high in curves.values()))
     for (option, (at, mean, low, high)), style in zip(
-        curves.items(), make_line_styles(len(curves)), strict=True
+        curves.items(), styles or make_line_styles(len(curves)), strict=True
     ):
         # A single point needs a marker to be visible.
         axes.plot(at, mean, label=option, linewidth=1.8, marker="o" if at.size == 1 else "", **style)
@@ -264,18 +280,46 @@ def compute_dodge_offsets(count: int, room: float) -> list[float]:
 
 
 def add_option_legend(
-    figure: Figure, options: Sequence[str], styles: Sequence[dict[str, Any]], **shared: Any
+    figure: Figure, options: Sequence[str], styles: Sequence[dict[str, Any]], note: str = "", **shared: Any
 ) -> None:
-    """Add a legend of the what-if options below a figure, unless there is only one option."""
+    """Add a legend of the what-if options below a figure, or just its ``note`` if there is only one."""
     if len(options) > 1:
-        add_legend_below(figure, [Line2D([], [], **shared, **style) for style in styles], options)
+        add_legend_below(figure, [Line2D([], [], **shared, **style) for style in styles], options, note)
+    else:
+        add_note(figure, note)
 
 
-def add_legend_below(figure: Figure, handles: Sequence[Artist], names: Sequence[str]) -> None:
-    """Add a legend below a figure, increasing the figure's height to make room for it."""
+def add_note(figure: Figure, note: str) -> None:
+    """Add small print below the last of the caller's axes, or below a figure that has no legend."""
+    if not note:
+        return
+    if (target := get_target_axes()) is None:
+        figure.supxlabel(_wrap_note(note), x=0.01, ha="left", fontsize=8, color=_NOTE_COLOUR)
+        return
+    last = target.axes[-1]
+    columns = max(24, int(last.bbox.width / figure.dpi * _NOTE_COLUMNS_PER_INCH))
+    last.annotate(
+        wrap_label(note, columns, lines=8),
+        (0, 0),
+        (0, -4),
+        xycoords=(last.transAxes, last.xaxis.label),
+        textcoords="offset points",
+        va="top",
+        fontsize=8,
+        color=_NOTE_COLOUR,
+    )
+
+
+def _wrap_note(note: str) -> str:
+    return wrap_label(note, int(WIDTH_IN * _NOTE_COLUMNS_PER_INCH), lines=4)
+
+
+def add_legend_below(figure: Figure, handles: Sequence[Artist], names: Sequence[str], note: str = "") -> None:
+    """Add a legend and its ``note`` below a figure, increasing the figure's height to make room for it."""
     labels = [wrap_label(name, 36, lines=3) for name in names]
     if (target := get_target_axes()) is not None:
         target.add_legend(handles, labels)
+        add_note(figure, note)
         return
     widest = max(measure_display_width(line) for label in labels for line in label.split("\n"))
     width_in, height_in = figure.get_size_inches()
@@ -284,10 +328,13 @@ def add_legend_below(figure: Figure, handles: Sequence[Artist], names: Sequence[
     # Matplotlib fills a legend column by column.
     columns = [labels[first : first + rows] for first in range(0, len(labels), rows)]
     lines = max(sum(label.count("\n") + 1 for label in column) for column in columns)
-    figure.set_size_inches(width_in, height_in + 0.1 + 0.19 * lines)
-    figure.legend(
+    note = _wrap_note(note)
+    figure.set_size_inches(width_in, height_in + 0.1 + 0.19 * (lines + len(note.splitlines())))
+    legend = figure.legend(
         handles, labels, loc="outside lower left", ncols=per_row, handlelength=3.2, columnspacing=1.4
     )
+    legend.set(title=note, alignment="left")
+    legend.get_title().set(fontsize=8, color=_NOTE_COLOUR)
 
 
 def draw_heat_map(
@@ -384,6 +431,36 @@ def select_estimates(
     if estimates.is_empty():
         raise ValueError(f"summary: no rows for {', '.join(metrics)} in the scope {scope}: {missing_reason}")
     return estimates
+
+
+def pair_intervals(source: Run | pl.DataFrame, estimates: pl.DataFrame) -> pl.DataFrame:
+    """Give each option's mean the interval of its difference from the baseline, and the baseline none.
+
+    All options have the same customers, so the intervals of their means overlap even where they clearly
+    differ. A table lacks the differences, and keeps its intervals, as does a run without options.
+    """
+    if not _has_pairs(source):
+        return estimates
+    keys = ["option", "scope", "name", "metric", "month"]
+    margins = require_table(source, "differences", keys).select(
+        *keys, pl.col("low", "high") - pl.col("difference")
+    )
+    paired = estimates.drop("low", "high").join(margins, on=keys, how="left", maintain_order="left")
+    return paired.with_columns(pl.col("low", "high") + pl.col("mean"))
+
+
+def describe_bars(source: Run | pl.DataFrame, estimates: pl.DataFrame) -> str:
+    """Explain the error bars of estimates from `pair_intervals`, if they have any."""
+    if not np.less(*get_interval_bounds(estimates)).any():
+        return ""
+    if isinstance(source, Run) and _has_pairs(source):
+        note = _("Bars show 95% intervals of the difference from “{baseline}”.")
+        return note.format(baseline=translate_name(source.scenario.baseline))
+    return _("Bars show 95% intervals.")
+
+
+def _has_pairs(source: Run | pl.DataFrame) -> bool:
+    return isinstance(source, Run) and len(source) > 1
 
 
 def get_interval_bounds(estimates: pl.DataFrame) -> tuple[FloatArray, FloatArray]:

@@ -11,8 +11,12 @@ BASELINE_COLOUR = "#8b949e"
 OPTION_COLOUR = "#1f2a37"
 GOOD_COLOUR = "#1d5c94"
 BAD_COLOUR = "#a81e17"
-SEVERAL_OPTION_COLOURS = ("#e69f00", "#009e73", "#7b3294", "#56b4e9", "#cc79a7", "#6b4c11")
-"""The colours of the options where a chart has several besides the baseline. None means good or bad."""
+SEVERAL_OPTION_COLOURS = ("#e69f00", "#7b3294", "#6b4c11", "#3aa5f0", "#c9b458", "#5a3cff")
+"""The colours of the options where a chart has several besides the baseline.
+
+None means good or bad. Green and pink are missing because they look like the baseline's grey to a reader with
+red-green colour blindness.
+"""
 
 
 class Tone(NamedTuple):

@@ -14,7 +14,7 @@ from journeysim.answer.wording.figures import quote_name
 from journeysim.language import Language, _, capitalise, gettext_noop, join_sentences, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
-from journeysim.report.sheet import TEXT_COLOUR, create_panels, open_figure, wrap_label
+from journeysim.report.sheet import TEXT_COLOUR, add_note, create_panels, open_figure, wrap_label
 from journeysim.scenario.measures import CURVE_QUESTIONS
 from journeysim.statistics import SIGNIFICANCE_LEVEL, estimate_mean, paired_difference
 from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, GOOD_COLOUR
@@ -46,8 +46,7 @@ def plot_by_wait(run: Run, ax: AxesLike | None = None, language: Language | None
         assumed = _("The curve shows the model's assumptions, not measurements.")
         if ax is None:
             figure.set_layout_engine("constrained", wspace=0.06)
-            note = wrap_label(join_sentences([assumed, *_list_remarks(run, tables)]), 114, lines=4)
-            figure.supxlabel(note, x=0.01, ha="left", fontsize=8, color="#555555")
+            add_note(figure, join_sentences([assumed, *_list_remarks(run, tables)]))
         else:
             panels[0].set_xlabel(f"{panels[0].get_xlabel()}\n{wrap_label(assumed, 36)}")
     return figure

@@ -2,39 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from math import ceil
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
+import numpy as np
 import polars as pl
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
-from matplotlib.ticker import MaxNLocator
 
-from journeysim.answer.derived import estimate_retention
+from journeysim.answer.derived import Curve, compute_retained_shares, estimate_retention
+from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.run_result import Run
+from journeysim.answer.short.answer import rank_rows
+from journeysim.answer.short.cells import format_row
 from journeysim.errors import suggest_name
 from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.report.caller_axes import AxesLike
-from journeysim.report.run_inputs import choose_language
-from journeysim.report.sheet import (
-    TEXT_COLOUR,
-    WIDTH_IN,
-    add_option_legend,
-    create_panels,
-    draw_lines_with_bands,
-    get_interval_bounds,
-    list_unique_names,
-    make_line_styles,
-    open_figure,
-    require_table,
-    select_estimates,
-    wrap_label,
+from journeysim.report.figures.findings import get_retention_key, state_retention
+from journeysim.report.figures.monthly import (
+    Curves,
+    Panel,
+    Scale,
+    find_subject,
+    label_month_axis,
+    make_panel,
+    plot_months,
+    read_curves,
 )
+from journeysim.report.run_inputs import choose_language
+from journeysim.report.sheet import draw_lines_with_bands, format_axis_number, require_table, select_estimates
+from journeysim.statistics import estimate_mean
 from journeysim.utils.units import FloatArray
-
-Curves = Mapping[str, Sequence[FloatArray]]
-"""Months, means, and lower and upper confidence bounds, keyed by the name of each line."""
 
 _NO_MARKET = "the scenario has no market"
 
@@ -53,31 +51,25 @@ def reputation_by_month(
     Parameters
     ----------
     run : a run with a market, or its `Run.summary`. Pass `Run.differences` to plot the paired differences
-        from the baseline, whose confidence intervals are much narrower.
+        from the baseline.
     ax : axes to draw on. By default, a new figure is created.
     language : language of the labels. The default is the language of the run's map.
 
     Returns
     -------
-    The figure. Bands are 95% confidence intervals of the mean (omitted for a single replication).
+    The figure, with the last value beside each line. The bands are as in `retention_curve`.
 
     Raises
     ------
     ValueError
         If the run has no market.
     """
-    table = require_table(run, "summary", ["option"])
-    is_difference = "difference" in table.columns
-    curves = select_curves(table, "heard_mean")
-    with (
-        use_language(choose_language(run, language)),
-        _open_curve_axes(ax, _(title), list(curves)) as (figure, axes),
-    ):
-        draw_curves(axes, curves)
-        if is_difference:
-            axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
-        axes.set_ylabel(_("difference from the baseline") if is_difference else _("reputation, −1 to 1"))
-    return figure
+    is_difference = "difference" in require_table(run, "summary", ["option"]).columns
+    decimals = 3 if is_difference else 2
+    panel = make_panel("", select_curves(run, "heard_mean"), lambda end: format_axis_number(end, decimals))
+    with use_language(choose_language(run, language)):
+        label = _("difference from the baseline") if is_difference else _("reputation, −1 to 1")
+        return plot_months(run, [panel], Scale(label, is_difference=is_difference), _(title), ax)
 
 
 def retention_curve(
@@ -85,7 +77,7 @@ def retention_curve(
     *,
     segment: str | None = None,
     ax: AxesLike | None = None,
-    title: str = gettext_noop("Retention of the initial customers"),
+    title: str | None = None,
     language: Language | None = None,
 ) -> Figure:
     """Plot the share of initial customers retained after each month, by what-if option and segment.
@@ -94,17 +86,18 @@ def retention_curve(
     ----------
     run : a run with a market, or its `Run.metrics`.
     segment : plot only this segment.
+    title : by default, the result for the option that the verdict names. A table gets a plain heading.
     ax : axes to draw on. By default, a new figure is created.
     language : language of the labels. The default is the language of the run's map.
 
     Returns
     -------
     The figure. With several options, each option is a line, and there is one panel for all customers and one
-    per
-    segment (or just one panel, given a single ``ax`` or a ``segment``). With one option, each segment is a
-    line.
-    Every curve ends at ``retained_fraction``. Bands are 95% confidence intervals of the mean (omitted for a
-    single replication).
+    per segment (or just one panel, given a single ``ax`` or a ``segment``). With one option, each segment is
+    a line. Every curve ends at ``retained_fraction``, which is printed beside it.
+
+    If a run has options, the only band lies around the verdict's option, and is the 95% confidence interval
+    of its difference from the baseline. Otherwise the bands are those of the means. One replication has none.
 
     Raises
     ------
@@ -120,45 +113,31 @@ def retention_curve(
         raise ValueError(
             f"segment: no segment has this name, found {segment}, hint: {suggest_name(segment, segments)}"
         )
+    shown = [segment] if segment else list(curves)[: 1 if len(segments) == 1 else None]
     with use_language(choose_language(run, language)):
-        shown = [segment] if segment else list(curves)[: 1 if len(segments) == 1 else None]
-        groups = {name or _("all customers"): curves[name] for name in shown}
-        first = next(iter(groups.values()))
-        if len(first) > 1 and len(groups) > 1 and not isinstance(ax, Axes):
-            return _draw_retention_panels(groups, _(title), ax)
-        lines = (
-            first if len(first) > 1 else {name: next(iter(each.values())) for name, each in groups.items()}
-        )
-        with _open_curve_axes(
-            ax, f"{_(title)} ({translate_name(segment)})" if segment else _(title), list(lines)
-        ) as (
-            figure,
-            axes,
-        ):
-            _draw_retention(axes, lines)
-            axes.set_ylabel(_("customers retained"))
-    return figure
+        panels = [_build_retention_panel(run, name, curves[name]) for name in shown]
+        if len(panels[0].curves) == 1:
+            panels = [_merge_panels(panels)]
+        elif len(panels) == 1 or isinstance(ax, Axes):
+            panels = [replace(panels[0], title="")]
+        scale = Scale(_("customers retained"), format_tick=format_percent)
+        return plot_months(run, panels, scale, _choose_retention_title(run, title, segment or ""), ax)
 
 
-def select_curves(table: pl.DataFrame, metric: str) -> Curves:
+def select_curves(source: Run | pl.DataFrame, metric: str) -> Curves:
     """Return the month-by-month values of a metric for each what-if option.
 
-    ``table`` is `Run.summary` or `Run.differences`.
+    ``source`` is a run, `Run.summary` or `Run.differences`.
     """
-    table = table.rename({"difference": "mean"}, strict=False)
+    table = require_table(source, "summary", ["option"]).rename({"difference": "mean"}, strict=False)
     rows = select_estimates(table, "all", [metric], monthly=True, missing_reason=_NO_MARKET)
-    by_option = {option: rows.filter(option=option).sort("month") for option in list_unique_names(rows)}
-    return {
-        option: (months["month"].to_numpy(), months["mean"].to_numpy(), *get_interval_bounds(months))
-        for option, months in by_option.items()
-    }
+    return read_curves(source, rows)
 
 
-def draw_curves(axes: Axes, curves: Curves) -> None:
+def draw_curves(axes: Axes, curves: Mapping[str, Sequence[FloatArray]]) -> None:
     """Draw monthly curves with their confidence bands."""
     draw_lines_with_bands(axes, curves)
-    axes.xaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, min_n_ticks=1, steps=[1, 2, 3, 6, 10]))
-    axes.set_xlabel(_("month"))
+    label_month_axis(axes)
 
 
 def format_percent(share: float, _position: float) -> str:
@@ -166,34 +145,47 @@ def format_percent(share: float, _position: float) -> str:
     return f"{round(100 * share, 4):g}%"
 
 
-def _draw_retention(axes: Axes, curves: Curves) -> None:
-    draw_curves(axes, curves)
-    axes.yaxis.set_major_locator(MaxNLocator(nbins=6, steps=[1, 2, 5, 10]))
-    axes.yaxis.set_major_formatter(format_percent)
-    axes.margins(x=0.01)
+def _choose_retention_title(run: Run | pl.DataFrame, title: str | None, segment: str) -> str:
+    if title is None and isinstance(run, Run):
+        return state_retention(rank_rows(run).card, find_subject(run), segment)
+    title = _("Retention of the initial customers") if title is None else _(title)
+    return f"{title} ({translate_name(segment)})" if segment else title
 
 
-def _draw_retention_panels(groups: Mapping[str, Curves], title: str, ax: AxesLike | None) -> Figure:
-    """Draw one panel of retention curves per customer group, all on the same scale."""
-    columns = 2 if len(groups) == 4 else min(len(groups), 3)
-    with open_figure(title, 2.1 * ceil(len(groups) / columns) + 0.7, ax) as figure:
-        grid = create_panels(figure, len(groups), columns)
-        for axes, (name, curves) in zip(grid, groups.items(), strict=True):
-            _draw_retention(axes, curves)
-            axes.set_title(wrap_label(name, int(WIDTH_IN * 12 / columns) - 5))
-        for axes in grid[:-columns]:
-            axes.set_xlabel("")
-        for axes in grid[::columns]:
-            axes.set_ylabel(_("customers retained"))
-        options = list(next(iter(groups.values())))
-        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
-    return figure
+def _build_retention_panel(run: Run | pl.DataFrame, segment: str, curves: Curves) -> Panel:
+    """Return a segment's panel. The lines of a run end on the figures of its answer."""
+    title = segment or _("all customers")
+    if not isinstance(run, Run):
+        return make_panel(title, curves, "{:.1%}".format)
+    ranking, key = rank_rows(run), get_retention_key(segment)
+    cells = format_row(ranking, read_row(ranking.card, key)).cells
+    if (subject := find_subject(run)) is not None:
+        curves = {
+            name: _pair_band(run, segment, name, curve)
+            if name == subject.name
+            else curve._replace(low=curve.mean, high=curve.mean)
+            for name, curve in curves.items()
+        }
+    return Panel(title, curves, {name: cells[name].text for name in curves})
 
 
-@contextmanager
-def _open_curve_axes(ax: AxesLike | None, title: str, names: Sequence[str]) -> Iterator[tuple[Figure, Axes]]:
-    """Yield a figure and its single panel, then add a legend for the named lines."""
-    with open_figure(title, 3.2, ax) as figure:
-        (axes,) = create_panels(figure, 1)
-        yield figure, axes
-        add_option_legend(figure, names, make_line_styles(len(names)), linewidth=1.8)
+def _pair_band(run: Run, segment: str, option: str, curve: Curve) -> Curve:
+    """Return an option's curve with the interval of its difference from the baseline as its band."""
+    shares = compute_retained_shares(run.metrics).filter(name=segment)
+    pairs = shares.filter(option=option).join(
+        shares.filter(option=run.scenario.baseline), on=["replication", "month"], suffix="_baseline"
+    )
+    margins = np.zeros(curve.months.size)
+    for (month,), rows in pairs.sort("replication").group_by("month"):
+        gap = estimate_mean((rows["value"] - rows["value_baseline"]).to_numpy())
+        margins[curve.months == month] = np.nan_to_num(gap.high - gap.mean)
+    return curve._replace(low=np.fmax(curve.mean - margins, 0), high=np.fmin(curve.mean + margins, 1))
+
+
+def _merge_panels(panels: list[Panel]) -> Panel:
+    """Put the only lines of several panels into one, where they take the panels' titles as names."""
+    return Panel(
+        "",
+        {panel.title: curve for panel in panels for curve in panel.curves.values()},
+        {panel.title: label for panel in panels for label in panel.end_labels.values()},
+    )

@@ -14,7 +14,7 @@ from matplotlib.ticker import FuncFormatter, MultipleLocator
 
 from journeysim.answer.run_result import Run
 from journeysim.branch.visits_table import IS_VISIT_STEP
-from journeysim.language import Language, _, translate_lazy, use_language
+from journeysim.language import Language, _, gettext_noop, translate_lazy, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (
@@ -30,6 +30,7 @@ from journeysim.report.sheet import (
     list_unique_names,
     make_dot_styles,
     make_line_styles,
+    name_subject,
     open_figure,
     require_table,
     set_number_formatter,
@@ -83,7 +84,7 @@ def wait_by_time(
         .agg(pl.col("wait").mean())
     )
     options = list_unique_names(waits)
-    with open_figure(title or _format_wait_title(touchpoint, "Wait by time of day"), 3.0, ax) as figure:
+    with open_figure(title or name_subject(_("Wait by time of day"), touchpoint), 3.0, ax) as figure:
         (axes,) = create_panels(figure, 1)
         draw_lines_with_bands(
             axes,
@@ -92,9 +93,10 @@ def wait_by_time(
                 for option in options
             },
         )
-        axes.set(ylim=(0, None), ylabel="mean wait, min")
+        axes.set(ylim=(0, None), ylabel=_("mean wait, {}").format(_("min")))
         _set_hour_ticks(axes, *np.quantile(waits["slot"], (0, 1)))
-        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
+        note = _("Bands show 95% intervals.") if waits["replication"].n_unique() > 1 else ""
+        add_option_legend(figure, options, make_line_styles(len(options)), note, linewidth=1.8)
     return figure
 
 
@@ -133,7 +135,7 @@ def waits_by_hour(
     )
     with (
         use_language(language),
-        open_figure(title or _format_wait_title(touchpoint, _("Wait by hour")), 3.0, ax) as figure,
+        open_figure(title or name_subject(_("Wait by hour"), touchpoint), 3.0, ax) as figure,
     ):
         (axes,) = create_panels(figure, 1)
         for option, style, offset in zip(
@@ -204,7 +206,7 @@ def queue_lengths_by_time(
     columns = 1 if len(options) == 1 else 2 if len(options) < 5 else 3
     rows = -(-len(options) // columns)
     with open_figure(
-        title or f"People waiting: {queue}", (2.7 if rows == 1 else 1.7 * rows) + 0.2, ax
+        title or name_subject(_("People waiting"), queue), (2.7 if rows == 1 else 1.7 * rows) + 0.2, ax
     ) as figure:
         grid = create_option_panels(figure, options, columns)
         for option, axes in zip(options, grid, strict=True):
@@ -219,13 +221,14 @@ def queue_lengths_by_time(
         grid[0].set_ylim(bottom=0)
         set_number_formatter(grid[0].yaxis)
         for axes in grid[::columns]:
-            axes.set_ylabel("people waiting")
+            axes.set_ylabel(_("people waiting"))
         handles = [
             Line2D([], [], color=COLOURS[0], linewidth=1.8),
             Patch(color=COLOURS[0], alpha=0.45, linewidth=0),
             Patch(color=COLOURS[0], alpha=0.18, linewidth=0),
         ]
-        add_legend_below(figure, handles, ["median across days", "middle 50% of days", "middle 90% of days"])
+        names = [_("median across days"), _("middle 50% of days"), _("middle 90% of days")]
+        add_legend_below(figure, handles, names)
     return figure
 
 
@@ -307,10 +310,6 @@ def _estimate_waits_by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatAr
     return tuple(np.array(slots).T)
 
 
-def _format_wait_title(touchpoint: str | None, title: str) -> str:
-    return title + (f": {touchpoint}" if touchpoint else "")
-
-
 def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
     """Label the x-axis with clock times.
 
@@ -332,7 +331,7 @@ def utilisation_by_hour(
     rosters: pl.DataFrame | None = None,
     *,
     ax: AxesLike | None = None,
-    title: str = "Rostered time spent with customers",
+    title: str = gettext_noop("Rostered time spent with customers"),
 ) -> Figure:
     """Plot a heat map of each staff group's hourly utilisation, with one panel per what-if option.
 
@@ -389,9 +388,9 @@ def utilisation_by_hour(
     groups = list_unique_names(rosters, "staff_group")
     first = int(rosters.select(pl.col("from_min").min() // _HOUR_MIN).item())
     last = int(rosters.select((pl.col("until_min").max() / _HOUR_MIN).ceil()).item())
-    heads = [*(f"{hour % 24:02d}" for hour in range(first, last)), "all day"]
+    heads = [*(f"{hour % 24:02d}" for hour in range(first, last)), _("all day")]
     names = [wrap_label(name, 20, lines=1) for name in groups]
-    with open_figure(title, len(options) * (0.5 + 0.27 * len(groups)) + 0.5, ax) as figure:
+    with open_figure(_(title), len(options) * (0.5 + 0.27 * len(groups)) + 0.5, ax) as figure:
         grid = create_option_panels(figure, options, 1, share=False)
         for option, axes in zip(options, grid, strict=True):
             is_option = pl.col("option") == option
@@ -401,7 +400,7 @@ def utilisation_by_hour(
             )
             draw_heat_map(axes, shares * 100, names, heads, vmax=100.0, number_format="{:.0f}")
             axes.axvline(len(heads) - 1.5, color=TEXT_COLOUR, linewidth=1.2)
-        grid[-1].set_xlabel("starting hour; % of rostered time")
+        grid[-1].set_xlabel(_("starting hour; % of rostered time"))
     return figure
 
 

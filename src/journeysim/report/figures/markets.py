@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from math import ceil
 
 import numpy as np
 import polars as pl
 from matplotlib.figure import Figure
-from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer.metric_columns import format_part_name
 from journeysim.answer.run_result import Run
+from journeysim.answer.short.answer import rank_rows
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.market.projection.records import format_flow_name
 from journeysim.report.caller_axes import AxesLike
+from journeysim.report.figures.findings import state_stories
+from journeysim.report.figures.monthly import Scale, find_subject, make_panel, plot_months, read_curves
 from journeysim.report.run_inputs import admit_guesses, choose_language
 from journeysim.report.sheet import (
     TEXT_COLOUR,
@@ -23,15 +24,15 @@ from journeysim.report.sheet import (
     compute_dodge_offsets,
     create_option_panels,
     create_panels,
+    describe_bars,
     draw_heat_map,
-    draw_lines_with_bands,
     format_axis_number,
     get_interval_bounds,
     label_rows,
     list_unique_names,
     make_dot_styles,
-    make_line_styles,
     open_figure,
+    pair_intervals,
     select_estimates,
     wrap_label,
 )
@@ -44,7 +45,7 @@ def told_by_month(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = gettext_noop("What people are told about the bank"),
+    title: str | None = None,
     language: Language | None = None,
 ) -> Figure:
     """Plot how many people hear good and bad word of mouth about our bank each month.
@@ -54,31 +55,35 @@ def told_by_month(
     Parameters
     ----------
     summary : a run with a market, or its `Run.summary`. The monthly ``told_good`` and ``told_bad`` are used.
+    title : by default, the result for the option that the verdict names. A table gets a plain heading.
     language : language of the labels. The default is the language of the run's map.
     ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
         created.
 
     Returns
     -------
-    The figure, with one panel for good and one for bad stories, each with its own scale starting at 0. Bands
-    are
-    95% confidence intervals of the mean across replications (omitted for a single replication).
+    The figure, with one panel for good and one for bad stories, on the same scale from 0. The last month's
+    value stands beside each line. The bands are as in `retention_curve`.
 
     Raises
     ------
     ValueError
         If the scenario has no market, so that the summary has no monthly metrics.
     """
-    language = choose_language(summary, language)
     people = select_estimates(
         summary, "all", ("told_good", "told_bad"), monthly=True, missing_reason=_NO_MARKET
     )
-    with use_language(language):
-        labels = {"told_good": _("good"), "told_bad": _("bad")}
-        parts = {label: people.filter(pl.col("metric") == metric) for metric, label in labels.items()}
-        return _plot_monthly_panels(
-            people, parts, 2, 2.9, _(title), _("stories heard per month"), ax, lowest=0.0
-        )
+    with use_language(choose_language(summary, language)):
+        labels = {"told_good": _("good stories"), "told_bad": _("bad stories")}
+        panels = [
+            make_panel(label, read_curves(summary, people.filter(metric=metric)), format_axis_number)
+            for metric, label in labels.items()
+        ]
+        if title is None and isinstance(summary, Run):
+            heading = state_stories(rank_rows(summary).card, find_subject(summary))
+        else:
+            heading = _("What people are told about the bank") if title is None else _(title)
+        return plot_months(summary, panels, Scale(_("stories heard per month"), is_count=True), heading, ax)
 
 
 def customers_by_rung(
@@ -101,8 +106,8 @@ def customers_by_rung(
 
     Returns
     -------
-    The figure, with one panel per tier in the order of the table, each with its own scale. Bands are 95%
-    confidence intervals of the mean across replications (omitted for a single replication).
+    The figure, with one panel per tier in the order of the table, each with its own scale. The last
+    month's value stands beside each line. The bands are as in `retention_curve`.
 
     Raises
     ------
@@ -113,45 +118,9 @@ def customers_by_rung(
     customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=_NO_MARKET)
     tiers = list_unique_names(customers, "name")
     with use_language(language):
-        parts = {format_part_name(tier): customers.filter(pl.col("name") == tier) for tier in tiers}
-        return _plot_monthly_panels(
-            customers, parts, 3, 1.75 * ceil(len(tiers) / 3) + 0.5, _(title), _("customers"), ax
-        )
-
-
-def _plot_monthly_panels(
-    estimates: pl.DataFrame,
-    parts: Mapping[str, pl.DataFrame],
-    columns: int,
-    height_in: float,
-    title: str,
-    label: str,
-    ax: AxesLike | None,
-    lowest: float | None = None,
-) -> Figure:
-    """Plot panels of monthly results, with a line and confidence band for each what-if option.
-
-    There is one panel per entry of ``parts``.
-    """
-    options = list_unique_names(estimates)
-    with open_figure(title, height_in, ax) as figure:
-        grid = create_panels(figure, len(parts), columns, share_y=False)
-        for axes, (name, rows) in zip(grid, parts.items(), strict=True):
-            by_month = {option: rows.filter(pl.col("option") == option).sort("month") for option in options}
-            curves = {
-                option: (months["month"].to_numpy(), months["mean"].to_numpy(), *get_interval_bounds(months))
-                for option, months in by_month.items()
-            }
-            draw_lines_with_bands(axes, curves)
-            axes.xaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, min_n_ticks=1))
-            axes.set_xlabel(_("month"))
-            axes.set_title(name, fontsize=10)
-            if lowest is not None:
-                axes.set_ylim(bottom=lowest)
-        for axes in grid[::columns]:
-            axes.set_ylabel(label)
-        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
-    return figure
+        curves = {format_part_name(tier): read_curves(summary, customers.filter(name=tier)) for tier in tiers}
+        panels = [make_panel(name, each, format_axis_number) for name, each in curves.items()]
+        return plot_months(summary, panels, Scale(_("customers"), is_shared=False), _(title), ax)
 
 
 def churn_by_reason(
@@ -174,9 +143,8 @@ def churn_by_reason(
     Returns
     -------
     The figure, with one row for each reason that occurred, sorted by the first option's losses with the
-    largest
-    at the top. Lines are 95% confidence intervals of the mean across replications (omitted for a single
-    replication).
+    largest at the top. Lines are 95% confidence intervals: of the difference from the baseline if a run has
+    options, and otherwise of the mean. One replication has none.
 
     Raises
     ------
@@ -184,7 +152,7 @@ def churn_by_reason(
         If the scenario has no market, so that the summary has no reasons for churn.
     """
     language = choose_language(summary, language)
-    lost = select_estimates(summary, "reason", ("lost",), missing_reason=_NO_MARKET)
+    lost = pair_intervals(summary, select_estimates(summary, "reason", ("lost",), missing_reason=_NO_MARKET))
     nonzero = lost.filter(pl.col("mean").max().over("name") > 0)
     lost = lost if nonzero.is_empty() else nonzero
     options = list_unique_names(lost)
@@ -210,7 +178,7 @@ def churn_by_reason(
         axes.set(xlim=(0, None), xlabel=_("customers lost over the horizon"))
         for between in range(1, len(reasons)):
             axes.axhline(between - 0.5, color="#EEEEEE", linewidth=0.8, zorder=0)
-        add_option_legend(figure, options, styles)
+        add_option_legend(figure, options, styles, describe_bars(summary, lost))
     return figure
 
 

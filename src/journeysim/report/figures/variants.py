@@ -51,7 +51,8 @@ def _plot_overview(comparison: VariantComparison, ax: AxesLike | None) -> Figure
         metrics += ["told_bad", *(["customers_by_word_of_mouth"] if others else []), CUSTOMERS]
     get_values = _get_difference if others else _get_level
     title = _("Difference from the baseline") if others else comparison.name
-    styles, offsets = make_dot_styles(len(cards)), compute_dodge_offsets(len(cards), 0.7)
+    styles = make_dot_styles(len(cards) + 1)[1:]  # the first stands for the baseline, which no variant is
+    offsets = compute_dodge_offsets(len(cards), 0.7)
     panel_height_in = 0.8 + len(options) * (0.2 + 0.12 * len(cards))
     with open_figure(title, ceil(len(metrics) / 3) * panel_height_in + 0.4, ax) as figure:
         for metric, axes in zip(metrics, create_panels(figure, len(metrics), 3, share_x=False), strict=True):

@@ -7,13 +7,12 @@ so that one chart is legible both on a phone and on paper.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from matplotlib.ticker import MaxNLocator
-
 from journeysim.language import _
+from journeysim.report.line_scales import choose_levels, spread_labels
 
 Tone = Literal["good", "bad", "neutral"]
 
@@ -89,7 +88,7 @@ def lay_out_lines(
     step : the distance between neighbouring points. A longer gap, such as a lunch closure, breaks a line.
     """
     positions = [*ticks, *(x for line in series for x in line.values)]
-    levels = _choose_levels([reference, *(value for line in series for value in line.values.values())])
+    levels = choose_levels([reference, *(value for line in series for value in line.values.values())])
     x, y = make_scale(min(positions), max(positions)), make_scale(levels[-1], levels[0])
 
     def trace(line: Series) -> str:
@@ -106,7 +105,8 @@ def lay_out_lines(
     heights = [y(line.values[locate(line)]) for line in marked]
     # Within the plot, the highest value goes above its line and the others below theirs.
     offsets = [(8.0 if rank else -8.0) * marks_peaks for rank in range(len(marked))]
-    text_heights = _spread([height + offset for height, offset in zip(heights, offsets, strict=True)])
+    wanted = [height + offset for height, offset in zip(heights, offsets, strict=True)]
+    text_heights = spread_labels(wanted, _MIN_LABEL_GAP)
     every = math.ceil(len(ticks) / _MAX_TICKS_ON_PHONE)
     return LineChart(
         title=title,
@@ -126,32 +126,9 @@ def lay_out_lines(
     )
 
 
-def _choose_levels(values: Sequence[float]) -> list[float]:
-    """Return round numbers for the grid lines, from just below the lowest value to just above the highest."""
-    low, high = round(min(values), 6), round(max(values), 6)
-    high = high if high > low else low + 1
-    locator = MaxNLocator(nbins=5, steps=[1, 2, 5, 10])
-    # Adding 0.0 turns a negative zero into zero.
-    return [round(float(level), 9) + 0.0 for level in locator.tick_values(low, high)]
-
-
 def make_scale(start: float, end: float) -> Callable[[float], float]:
     """Return a linear scale that maps ``start`` to 0 and ``end`` to 100."""
     return lambda value: round(100 * (value - start) / ((end - start) or 1.0), 2) + 0.0
-
-
-def _spread(heights: Iterable[float]) -> list[float]:
-    """Move chart labels apart vertically so that none overlaps another or falls below the plot.
-
-    ``heights`` lists the labels from top to bottom.
-    """
-    spread: list[float] = []
-    for height in heights:
-        spread.append(max(height, spread[-1] + _MIN_LABEL_GAP) if spread else height)
-    return [
-        round(min(height, 100 - _MIN_LABEL_GAP * (len(spread) - 1 - rank)), 2)
-        for rank, height in enumerate(spread)
-    ]
 
 
 @dataclass(frozen=True)

@@ -70,9 +70,12 @@ def test_layout_keeps_communities_together():
 def test_retention_curves_run_from_one_to_the_retained_fraction(run):
     stored = run.summary.filter(metric="retained_fraction", month=0)
     for axes, name in zip(report.retention_curve(run).axes, ["", "young", "old"], strict=True):
-        for line, band in zip(axes.lines, axes.collections, strict=True):
-            mean, low = stored.filter(option=line.get_label(), name=name).select("mean", "low").row(0)
+        for line in axes.lines:
+            mean = stored.filter(option=line.get_label(), name=name)["mean"].item()
             assert line.get_ydata()[[0, -1]] == pytest.approx([1, mean])
+    for axes, name in zip(report.retention_curve(run.metrics).axes, ["", "young", "old"], strict=True):
+        for line, band in zip(axes.lines, axes.collections, strict=True):
+            low = stored.filter(option=line.get_label(), name=name)["low"].item()
             corners = band.get_paths()[0].vertices
             assert corners[corners[:, 0] == 3, 1].min() == pytest.approx(low)
 
