@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from tests.support.commands import journeysim
+from tests.support.pages.blank_towns import use_blank_towns
 from tests.support.pages.fake_years import use_fake_year
 from tests.support.pages.small_lesson import SMALL_LESSON
 from tests.support.small_branch import SMALL_MAP, small_scenario
@@ -52,7 +53,8 @@ def test_scenario_gives_one_lesson_per_option(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
-def test_scenario_with_a_market_shows_the_year_that_run_gives(tmp_path: Path) -> None:
+def test_scenario_with_a_market_shows_the_year_that_run_gives(tmp_path: Path, monkeypatch) -> None:
+    use_blank_towns(monkeypatch)
     rest = """market: {customers: 300, months: 2, warm_up_months: 1}
 seed: 5
 replications: 20
@@ -72,6 +74,7 @@ options:
     assert lesson["year"]["gain"] == gain < 0
     assert lesson["year"]["text"] == f"2 months like this: about *{-gain}* fewer customers."
     assert lesson["year"]["replications"] == 20
+    assert lesson["town"]["title"] == f"Alone: {-gain} fewer customers after 2 months"
 
 
 @pytest.mark.slow

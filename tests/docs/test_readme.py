@@ -10,6 +10,7 @@ from PIL import Image
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks, commands
+from tests.support.pages.blank_towns import use_blank_towns
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.zh.md"])
@@ -41,7 +42,8 @@ def test_animation_is_small_and_moves(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["README.md", pytest.param("README.zh.md", marks=pytest.mark.claims)])
-def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path):
+def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path, monkeypatch):
+    use_blank_towns(monkeypatch)
     (example,) = [block for block in blocks(ROOT / name) if block.written_to]
     shorter = example.text.replace("4000, months: 12", "1000, months: 1, warm_up_months: 1")
     (tmp_path / example.written_to).write_text(f"{shorter}replications: 2\n", encoding="utf-8")

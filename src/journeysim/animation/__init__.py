@@ -4,6 +4,7 @@
 - ``sample``: the choice of a day or period that agrees with the run's averages.
 - ``staff``: who is on duty on a single day, and whom they serve.
 - ``scene``: the picture as SVG, with its geometry.
+- ``ending``: the town with which a run with a market ends.
 - ``document`` and ``page/``: the page's data and controls. Lessons share its scripts.
 """
 

@@ -12,6 +12,7 @@ from typing import Any, cast
 
 import polars as pl
 
+from journeysim.animation.ending import build_town_data
 from journeysim.animation.people import (
     build_record,
     choose_featured,
@@ -24,6 +25,7 @@ from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
 from journeysim.answer.decision.decide import decide
+from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
 from journeysim.experience.visits import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
@@ -83,7 +85,8 @@ def animate(
     """Animate the customers of a run, with the baseline above an option.
 
     The page shows one day or, for journeys of several visits, one replication or a part of it. That sample is
-    the one most like the run's averages, and never contradicts a clear difference between them.
+    the one most like the run's averages, and never contradicts a clear difference between them. With a
+    market, the page ends with the town, in which stories spread and customers leave or join.
 
     Parameters
     ----------
@@ -117,20 +120,34 @@ def animate(
         others = [name for name in run if name != baseline]
         subject = decide(run).subject
         option = subject if subject in others else next(iter(others), None)
-    run = choose_drawn_run(run)
+    run, compared = choose_drawn_run(run), None if option == baseline else option
     with use_language(run.scenario.spoken(language)):
-        data = build_animation(
-            run, build_slide(run, compare=None if option == baseline else option, need=need, with_queues=True)
-        )
+        data = build_animation(run, build_slide(run, compare=compared, need=need, with_queues=True))
+        town = None
+        if compared is not None and run.scenario.baseline_option.market is not None:
+            town = _film_same_run(run, compared)
+            if town is None:
+                reason = _("The town is left out, because this run cannot be simulated again exactly.")
+                data["note"] = join_sentences([data["note"], reason])
         html = assemble_page(
             [PAGE_FOLDER],
             "animation.html",
             ["player.css", "animation.css"],
-            ["staff.js", "crowd.js", "player.js", "animation.js"],
-            {"animation": data, "language": str(get_language())},
+            ["staff.js", "crowd.js", "player.js", *(["town_player.js"] if town else []), "animation.js"],
+            {"animation": data, "town": town, "language": str(get_language())},
             [get_language()],
         )
     return Animation(data["headline"], html)
+
+
+def _film_same_run(run: Run, option: str) -> dict[str, Any] | None:
+    """Return the town of a run with a market, or None if a replay would not give the page's figures."""
+    if is_of_earlier_version(run):
+        return None
+    try:
+        return build_town_data(run, option)
+    except InputError:  # such as for a run that was opened without its custom rules
+        return None
 
 
 def check_names(scenario: Scenario, option: str | None, need: str | None) -> None:

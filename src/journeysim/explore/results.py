@@ -122,7 +122,7 @@ class MarketFigures:
     ----------
     told_good, told_bad : good and bad stories heard.
     satisfied_customers : share of customers who are satisfied at the end.
-    lost : number of customers who leave.
+    lost : number of customers who leave, including newcomers, whom ``retained`` does not count.
     customers_end : number of customers at the end, including new customers.
     retained : number of today's customers who remain after 0, 1, 2, ... months.
     town : the stories in one neighbourhood.
@@ -175,7 +175,8 @@ class MarketEffect:
     Attributes
     ----------
     customers : change in the number of customers at the end.
-    lost : change in the number of customers who leave. The rest of ``customers`` is a change in acquisition.
+    lost : change in the number of customers who leave, including newcomers. The rest of ``customers`` is a
+        change in acquisition.
     word_of_mouth : the part of ``customers`` that is caused by word of mouth.
     word_of_mouth_share : ``word_of_mouth`` as a share of ``customers``; None if the change is less than one
         customer or the share is not between 0 and 1.

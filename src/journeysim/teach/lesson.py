@@ -32,7 +32,7 @@ from journeysim.journey.yaml.scalars import (
     TimeOfDay,
     make_value_error,
 )
-from journeysim.language import Language, gettext_noop, lazy_format
+from journeysim.language import Language, lazy_format
 from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.retention.churn import ChurnReason
 from journeysim.market.settings import MarketFile, PeriodFile
@@ -43,12 +43,6 @@ GAME_PAGE = "lunch"
 """The value of ``page`` that makes a lesson the lunch game."""
 MAX_GUESSES = 4
 """Maximum number of guesses per question; the trainer counts votes with the keys 1 to 4."""
-GUESSES = (
-    gettext_noop("fewer than today"),
-    gettext_noop("the same as today"),
-    gettext_noop("more than today"),
-)
-"""The guesses of a generated lesson."""
 
 LessonText = Annotated[str, Strict(), Field(min_length=1, max_length=300)]
 """A sentence short enough to be read from the back row."""

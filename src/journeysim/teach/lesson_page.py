@@ -122,6 +122,8 @@ class LessonPage:
             "exact": _(lesson.today.behaviour.behaviour) if is_exact else "",
             "pack": simulated.pack,  # index of the pack with the lesson's days, one per side
         }
+        if year and year.town:
+            shown["town"] = year.town
         if year and year.chain and lesson.name == self.lessons[-1].name:
             shown["chain"] = build_summary_data(year.chain)
         if lesson.animation is not None:
@@ -233,7 +235,7 @@ _FOLDERS = (ANIMATION_FOLDER, Path(__file__).parent / "page")
 _SCRIPTS = (
     "trace.js", "figures.js", "people.js", "cause.js", "scene.js", "film.js", "person.js", "days.js",
     "year.js", "hands.js", "quiz.js", "case.js", "screens.js", "lunch_scene.js", "lunch.js",
-    "lunch_cards.js", "staff.js", "crowd.js", "player.js", "stories.js", "journey_lesson.js",
+    "lunch_cards.js", "staff.js", "crowd.js", "player.js", "town_player.js", "journey_lesson.js",
     "controls.js", "page.js",
 )  # fmt: skip
 

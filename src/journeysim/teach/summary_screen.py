@@ -25,7 +25,7 @@ def record_chain(result: Run) -> dict[str, Any]:
 
     if not has_chain(result):
         return {}
-    record: dict[str, Any] = {"wording": _hash_wording(result.scenario)}
+    record: dict[str, Any] = {"wording": hash_wording(result.scenario)}
     for language in LANGUAGES:
         with use_language(result.scenario.spoken(language)):
             record[language] = asdict(build_chain_content(result), dict_factory=_omit_nan)
@@ -38,10 +38,11 @@ def _omit_nan(fields: Iterable[tuple[str, Any]]) -> dict[str, Any]:
 
 def is_reworded(record: Mapping[str, Any], scenario: Scenario) -> bool:
     """Return whether a saved chain predates a change of labels or words, which a year's id ignores."""
-    return bool(record) and record.get("wording") != _hash_wording(scenario)
+    return bool(record) and record.get("wording") != hash_wording(scenario)
 
 
-def _hash_wording(scenario: Scenario) -> str:
+def hash_wording(scenario: Scenario) -> str:
+    """Return a hash that also changes with a scenario's labels and words."""
     return hashlib.sha256(json.dumps(dict(scenario.settings)).encode()).hexdigest()
 
 

@@ -15,20 +15,23 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.answer.estimates.compared_run import get_samples
-from journeysim.answer.estimates.results import summarise_options
+from journeysim.answer.estimates.comparison import CUSTOMERS
+from journeysim.answer.estimates.results import MetricKey, summarise_options
+from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
 from journeysim.answer.finished_run import run
 from journeysim.answer.run_result import Run
+from journeysim.answer.short.answer import rank_rows
 from journeysim.errors import StoppedEarly
 from journeysim.language import gettext_noop
 from journeysim.market.retention.churn import BASE_REASONS
-from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.running.progress import Progress
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import is_reworded, record_chain
+from journeysim.teach.town_screen import TownArchive
 from journeysim.utils.files import make_folder, write_atomically
 
 SAVED_YEARS_FILE = Path("data") / "years.json"
@@ -57,15 +60,17 @@ class YearProjection:
     reasons: Mapping[str, float] = field(default_factory=dict)  # percentage of today's churn, by reason
     # 80% range of the difference in ``customers_end`` across replications; empty if there are too few
     percentiles: Sequence[float] = ()
-    # bad stories ``told`` and ``heard`` in a year, for the left and right branch; only in generated lessons
-    stories: Mapping[str, Sequence[int]] = field(default_factory=dict)
     # the whole scenario's chain, from `record_chain`; only in generated lessons
     chain: Mapping[str, Any] = field(default_factory=dict)
+    # by metric, whether the answer and the town call its difference clear; only in generated lessons
+    clear: Mapping[str, bool] = field(default_factory=dict)
+    # from `build_town_data`, in the lesson's language; only in generated lessons, and saved by `TownArchive`
+    town: Mapping[str, Any] = field(default_factory=dict, repr=False)
 
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
         """Return how much a change to a branch shifts a metric on average, or None if not significant."""
         mean, low, high = self.differences[metric]
-        return mean if low > 0 or high < 0 else None
+        return mean if self.clear.get(metric, low > 0 or high < 0) else None
 
 
 def project_years(
@@ -91,10 +96,12 @@ def project_years(
     ]
     years: dict[str, YearProjection] = {}
     batches: dict[str, dict[str, Lesson]] = defaultdict(dict)
+    towns = _open_town_archives(lessons, ids)
     for lesson, year_id in zip(lessons, ids, strict=True):
         if not year_id:
             continue
-        if saved := _load_projection(lesson, year_id):
+        saved = _load_projection(lesson, year_id)
+        if saved and (year_id not in towns or towns[year_id].has_run):
             years[year_id] = saved
         else:
             batches[_compute_batch_id(lesson)].setdefault(year_id, lesson)
@@ -109,11 +116,26 @@ def project_years(
         chain = record_chain(result) if all(each.is_generated for each in batch.values()) else {}
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
             year = _summarise_year(result, left, right, year_id)
-            if lesson.folder is None:
-                year = replace(year, stories=_count_stories(result, (left, right)), chain=chain)
+            if year_id in towns:
+                year = replace(year, chain=chain, clear=_judge_as_answer(result, right))
+                towns[year_id].keep(result, right)
             years[year_id] = year
             save_year(lesson, {key: value for key, value in asdict(year).items() if value != {}})
-    return [years.get(year_id) for year_id in ids]
+    return [
+        replace(years[year_id], town=towns[year_id].film(lesson, start_progress))
+        if year_id in towns
+        else years.get(year_id)
+        for lesson, year_id in zip(lessons, ids, strict=True)
+    ]
+
+
+def _open_town_archives(lessons: Sequence[Lesson], ids: Sequence[str]) -> dict[str, TownArchive]:
+    """Return the archive of each generated lesson with a market, by the id of its year."""
+    return {
+        year_id: TownArchive(lesson, year_id)
+        for lesson, year_id in zip(lessons, ids, strict=True)
+        if year_id and lesson.is_generated
+    }
 
 
 def _load_projection(lesson: Lesson, year_id: str) -> YearProjection | None:
@@ -215,15 +237,9 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
     )
 
 
-def _count_stories(result: Run, sides: Sequence[str]) -> dict[str, list[int]]:
-    """Return the bad stories that are told and heard in an average year under each option."""
-    market = result.scenario.baseline_option.market
-    assert market is not None
-    years = market.months / MONTHS_PER_YEAR
-    return {
-        key: [round(get_samples(result, side, metric).values.mean() / years) for side in sides]
-        for key, metric in (("told", "bad_stories"), ("heard", "told_bad"))
-    }
+def _judge_as_answer(result: Run, option: str) -> dict[str, bool]:
+    """Return whether the gain in customers is clear by the answer's test, which allows for other options."""
+    return {CUSTOMERS: option in read_row(rank_rows(result).card, MetricKey("all", "", CUSTOMERS)).clear}
 
 
 def count_initial_customers(lesson: Lesson) -> int:

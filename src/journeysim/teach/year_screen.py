@@ -46,23 +46,10 @@ def build_year_data(lesson: Lesson, year: YearProjection) -> dict[str, Any]:
         # the final gain as the answer gives it (0 unless significant), and its 80% range if there is one
         "gain": round(gain or 0),
         "range": [round(end) for end in year.percentiles],
-        "stories": _describe_stories(year),
         "changed_in": _list_changed_months(lesson),
         # percentage of churn due to one reason: as taught, and as simulated for today's branch
         "leavers": (file.taught.of_100, round(year.reasons[file.taught.reason])) if file.taught else (),
     }
-
-
-def _describe_stories(year: YearProjection) -> dict[str, Any] | None:
-    """Return the counts and the headline of the screen on bad stories, or None if there are none to show."""
-    before, now = year.stories.get("heard", (0, 0))
-    if not (before or now):
-        return None
-    news = "good" if now < before else "bad"
-    text = _("In a year, *{now}* bad stories are heard instead of {before}.")
-    if year.get_clear_difference("told_bad") is None:
-        news, text = "", _("In a year, {now} bad stories are heard instead of {before}: no clear difference.")
-    return {**year.stories, "news": news, "text": text.format(now=f"{now:,}", before=f"{before:,}")}
 
 
 def _write_default_texts(months: int, gain: float | None) -> tuple[str, str, str]:

@@ -294,19 +294,22 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     html = LessonPage(load_lessons(tmp_path / "permits.yaml")).build_document().render_html()
     (tmp_path / "lesson.html").write_text(html, encoding="utf-8")
     page = show((tmp_path / "lesson.html").as_uri())
-    assert page.locator("#message").inner_text() == "Fast. How many give up on the way?"
-    assert page.locator("#change").inner_text() == "Delay from Apply to Collect {it} set to 1 day."
-    assert "1–3" in page.locator("#aside").inner_text()
+    assert re.match(r"Fast\. Today \d+ of 100 give up on the way", page.locator("#message").inner_text())
+    assert (
+        page.locator("#change").inner_text()
+        == "Delay from Apply to Collect {it} shortened from 6 days to 1 day."
+    )
+    assert "1–4" in page.locator("#aside").inner_text()
     assert page.locator("#journey text", has_text="Collect {it}").first.is_visible()
     go_to(page, "watch")
     page.wait_for_function("() => journeysim.state.time > 0")
     assert page.locator("#journey .average:visible").count() == 0
     go_to(page, "reveal")
     wait_for_frames(page)
-    assert "fewer than today" in page.locator("#guesses .right").inner_text()
     colour = page.evaluate("getComputedStyle(document.body).getPropertyValue('--asked')")
     assert colour == GOOD_COLOUR
-    now, before = re.findall(r"\d+", page.locator("#message").inner_text())[::2]
+    now, before = re.findall(r"\d+", page.locator("#message").inner_text())[:3:2]
+    assert f"✓ about {now}" in page.locator("#guesses .right").inner_text()
     assert page.locator(".total.gave_up .average").all_inner_texts() == [
         f"average {before}%",
         f"average {now}%",

@@ -12,6 +12,7 @@ import polars as pl
 import pytest
 from matplotlib.text import Text
 from tests.conftest import ROOT
+from tests.support.pages.blank_towns import use_blank_towns
 from tests.support.pages.slides import check_counts
 
 import journeysim
@@ -57,7 +58,8 @@ def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["card-pickup-60ef5574", "a-quarter-of-cards-d193e8c6"])
-def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path):
+def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path, monkeypatch):
+    use_blank_towns(monkeypatch)
     folder = shutil.copytree(ROOT / "tests/kept/3/runs" / name, tmp_path / "run")
     header = json.loads((folder / "run.json").read_bytes())
     (folder / "run.json").write_text(json.dumps(header | {"results": 21}), encoding="utf-8")

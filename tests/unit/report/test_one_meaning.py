@@ -11,6 +11,7 @@ import pytest
 import yaml
 from tests.support.answers import read_table
 from tests.support.commands import journeysim as run_command
+from tests.support.pages.blank_towns import use_blank_towns
 from tests.support.pages.explore_page import CASES_MAP, serve
 from tests.support.pages.trainer_page import go_to
 
@@ -66,6 +67,11 @@ def _in_empty_folder(tmp_path_factory):
     """Keep the year that a lesson saves out of the project, and simulate it anew in each run."""
     with contextlib.chdir(tmp_path_factory.mktemp("shop")):
         yield
+
+
+@pytest.fixture(autouse=True)
+def _without_films(monkeypatch):
+    use_blank_towns(monkeypatch)
 
 
 def load(**changes):
@@ -155,12 +161,11 @@ def lesson_page(lesson, opened, tmp_path):
     document = LessonPage([lesson]).build_document()
     (tmp_path / "page.html").write_text(document.render_html(), encoding="utf-8")
     page = opened((tmp_path / "page.html").as_uri(), reduced_motion="reduce")
-    go_to(page, "stories")
-    now, before = page.inner_text("#message").split("bad stories are heard instead of")
+    go_to(page, "town")
+    rows = re.findall(r"(\w+ stories heard) a year: (\S+) → (\S+)", page.inner_text("#town p"))
     assert page.said == []
     page.context.close()
-    told = document.lessons[0]["year"]["stories"]["told"]
-    return {"bad stories heard": [read_number(before), read_number(now)], "bad stories told": told}
+    return {label: [*map(read_number, figures)] for label, *figures in rows}
 
 
 @pytest.fixture

@@ -5,47 +5,16 @@ from __future__ import annotations
 import base64
 import json
 import shutil
+from dataclasses import replace
 
 import pytest
+from tests.support.pages.shop_lessons import FASTER, SLOWER, teach
 from tests.support.pages.trainer_page import go_to, step
 
-import journeysim
-from journeysim.teach import LessonPage, load_lessons, year_projection
+from journeysim.teach import year_projection
 from journeysim.teach.year_projection import SAVED_YEARS_FILE
 
 pytestmark = pytest.mark.slow
-
-SHOP = """\
-scenario: Key cutting
-journey:
-  journey: Key cutting
-  hours: {mon: 09:00-11:00}
-  arrivals: 14 per hour
-  patience: 15 min
-  margin_per_year: 200
-  touchpoints:
-    bench: {served_by: cutters, service_time: 4 min}
-market: {customers: 300, months: 2, warm_up_months: 1}
-replications: 6
-options:
-  Today: {}
-"""
-FASTER = "  Faster: {set: {staff.cutters.time_factor: 0.5}}\n"
-SLOWER = "  Slower: {set: {staff.cutters.time_factor: 1.3}}\n"
-
-
-def teach(folder, options, language="en"):
-    """Return the page for some options, and the runs that it needed."""
-    runs = []
-
-    def run_year(scenario, _progress):
-        runs.append(journeysim.run(scenario, jobs=1, steps=False, progress=None))
-        return runs[-1]
-
-    (folder / "shop.yaml").write_text(SHOP + options, encoding="utf-8")
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(year_projection, "run_year", run_year)
-        return LessonPage(load_lessons(folder / "shop.yaml", language)).build_document(), runs
 
 
 @pytest.fixture(scope="module")
@@ -68,7 +37,8 @@ def test_the_last_lesson_has_the_chain_of_the_verdict(tmp_path):
 
 
 def test_the_chain_replaces_a_summary_of_one_row(taught, opened, tmp_path):
-    (tmp_path / "page.html").write_text(taught[1].render_html(), encoding="utf-8")
+    lessons = [{**lesson, "town": None} for lesson in taught[1].lessons]  # the stand-in cannot be played
+    (tmp_path / "page.html").write_text(replace(taught[1], lessons=lessons).render_html(), encoding="utf-8")
     page = opened((tmp_path / "page.html").as_uri(), reduced_motion="reduce")
     go_to(page, "chain")
     page.wait_for_function("document.querySelector('#chain').naturalWidth > 0")

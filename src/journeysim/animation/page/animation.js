@@ -2,14 +2,18 @@
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4];
 const [TRACK_POINTS, RUSH_POINTS] = [160, 12];
+const RESULT_S = 5; // how long a playback rests on the journey's result before it goes on to the town
 const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "give up"];
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
-const { animation, language } = pageData;
+const { animation, town, language } = pageData;
 setWording(language);
 
 const player = new JourneyPlayer($("main"), animation, () => setPlaying(false));
-const state = { isPlaying: false, lastFrame: null, featured: -1 };
+const townPlayer = town && new TownPlayer($("#town"), town);
+// `rested` counts the seconds on the result, and `seen` is the share of the town's film, or null outside the town.
+const state = { isPlaying: false, lastFrame: null, featured: -1, rested: 0, seen: null };
+const isInTown = () => state.seen !== null;
 const rush = drawTrack();
 
 function seek(time, isPlayback = false) {
@@ -25,13 +29,72 @@ function renderFrame(now) {
   // A hidden page gets no frames, and must not jump ahead when it returns.
   const seconds = Math.min(0.5, (now - (state.lastFrame ?? now)) / 1000) * $("#speed").value;
   state.lastFrame = now;
-  seek(player.time + (seconds * animation.length) / animation.seconds, true);
-  if (player.time < animation.length) state.frame = requestAnimationFrame(renderFrame);
-  else setPlaying(false);
+  state.frame = requestAnimationFrame(renderFrame);
+  if (isInTown()) advanceTown(seconds);
+  else advanceJourney(seconds);
 }
 
-function setPlaying(isPlaying) {
-  seek(isPlaying && player.time === animation.length ? rush : player.time);
+function advanceJourney(seconds) {
+  seek(player.time + (seconds * animation.length) / animation.seconds, true);
+  state.rested = player.time < animation.length ? 0 : state.rested + seconds;
+  if (player.time < animation.length) return;
+  if (!town || player.followed !== null) setPlaying(false);
+  else if (state.rested >= RESULT_S) enterTown();
+}
+
+function advanceTown(seconds) {
+  seekTown(state.seen + seconds / townPlayer.seconds);
+  if (state.seen === 1) setPlaying(false);
+}
+
+// Show a share of the town's film, or the journey if it is null.
+function seekTown(share) {
+  state.seen = share === null ? null : Math.min(1, share);
+  document.body.classList.toggle("in-town", isInTown());
+  setText($("h1"), isInTown() ? town.title : animation.headline);
+  setText($("#ending"), isInTown() ? `‹ ${translate("Back to the journey")}` : `${translate("Who stays?")} ›`);
+  $("#play").hidden = $("#speed").hidden = isInTown() && reducedMotionQuery.matches;
+  townPlayer.show(state.seen ?? 1);
+}
+
+function enterTown() {
+  seekTown(0);
+  setPlaying(true);
+}
+
+function leaveTown() {
+  seekTown(null);
+  setPlaying(false);
+}
+
+const toggleTown = () => (isInTown() ? leaveTown() : enterTown());
+
+// Return the keys that act differently in the town, or at the end of the journey that leads to it.
+function listTownKeys() {
+  if (!town) return {};
+  const goForward = (action) => ({ t: toggleTown, ArrowRight: action, PageDown: action, End: action });
+  if (!isInTown()) return player.time < animation.length ? { t: toggleTown } : goForward(enterTown);
+  const leaveFor = (action) => () => {
+    leaveTown();
+    action();
+  };
+  return {
+    ...goForward(() => advanceTown(Infinity)),
+    ArrowLeft: leaveTown,
+    PageUp: leaveTown,
+    Escape: leaveTown,
+    Home: leaveFor(() => seek(0)),
+    c: leaveFor(followNext),
+  };
+}
+
+function setPlaying(shouldPlay) {
+  const isStill = isInTown() && reducedMotionQuery.matches;
+  const isPlaying = shouldPlay && !isStill;
+  const isResting = state.rested > 0 && state.rested < RESULT_S && town;
+  if (isStill) seekTown(1);
+  else if (isInTown()) seekTown(isPlaying && state.seen === 1 ? 0 : state.seen);
+  else seek(isPlaying && player.time === animation.length && !isResting ? rush : player.time);
   cancelAnimationFrame(state.frame);
   Object.assign(state, { isPlaying, lastFrame: null, frame: requestAnimationFrame(renderFrame) });
   setText($("#play"), isPlaying ? `❚❚ ${translate("Pause")}` : `▶ ${translate("Play")}`);
@@ -74,6 +137,7 @@ function handleKey(event) {
     c: followNext,
     Escape: () => player.follow(null),
     f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
+    ...listTownKeys(),
   };
   const action = actions[key.length === 1 ? key.toLowerCase() : key];
   const isNative = key === " " && target.matches("button,select");
@@ -123,6 +187,10 @@ function startPage() {
   $("#time").onpointerdown = () => setPlaying(false);
   Object.assign($("#play"), { title: translate(SHORTCUTS), onclick: () => setPlaying(!state.isPlaying) });
   Object.assign($("#follow"), { textContent: translate("Follow a customer"), onclick: followNext });
+  if (town) {
+    Object.assign($("#ending"), { hidden: false, title: translate("T: show or leave the town"), onclick: toggleTown });
+    seekTown(null);
+  }
   addEventListener("keydown", handleKey);
   // After a click, Space plays and pauses instead of pressing the same button again.
   addEventListener("click", ({ detail, target }) => detail && target.matches("button") && target.blur());
@@ -132,4 +200,4 @@ function startPage() {
 
 startPage();
 // Hooks for tests and benchmarks.
-window.journeysim = { state, player, seek, ready: true };
+window.journeysim = { state, player, townPlayer, seek, ready: true };

@@ -143,9 +143,11 @@ function writeHeadline({ moves, today, what_if, effect, judgement, final, warm_u
   if (cases) return writeChange(...cases);
   if (!parts.changes && !today.market) return write("Today, *{share}* are served within {target}.");
   if (!parts.changes)
-    return write("Today, *{share}* are served within {target}, and *{n}* customers leave in {period}.", "", {
-      n: formatNumber(today.market.lost),
-    });
+    return write(
+      "Today, *{share}* are served within {target}, and *{n}* customers, including newcomers, leave in {period}.",
+      "",
+      { n: formatNumber(today.market.lost) },
+    );
   if (effect) {
     const count = Math.abs(effect.customers.mean);
     if (judgement ? judgement.effects.customers_end === "same" : count < 0.5)

@@ -79,7 +79,7 @@ function renderPlayButton() {
   const button = $("#play");
   button.textContent = isPlaying ? "❚❚" : "▶";
   button.title = button.ariaLabel = translate(isPlaying ? "Pause" : "Play");
-  button.hidden = !getScreen().advance || getScreen().asks === "yes";
+  button.hidden = !canPlay() || getScreen().asks === "yes";
 }
 
 function renderControls() {

@@ -54,10 +54,9 @@ const GENERAL_WORDING = {
 };
 const formatName = (name) => name.replaceAll("_", " ");
 const getLessonPile = () => Math.max(0, PILES.indexOf(lesson.show?.pile));
-const getNews = () => (state.step === "stories" ? lesson.year.stories : lesson).news;
 // Return the colour of one side's count. Once it is known to be good news, it is not red.
 const getCountColour = (pile, side) =>
-  getPileColour(side && state.step !== "watch" && getNews() === "good" ? FINE : pile);
+  getPileColour(side && state.step !== "watch" && lesson.news === "good" ? FINE : pile);
 // Return how a case lesson or a journey lesson changes the current screen of a day lesson, if it does.
 const getOwnScreen = () => ({ case: CASE_SCREENS, journey: JOURNEY_SCREENS })[lesson.page]?.[state.step];
 const getScreen = () => ({ ...(lesson.game ? LUNCH_SCREENS : SCREENS)[state.step], ...getOwnScreen() });
@@ -128,10 +127,10 @@ function enterStep(step, isNew = true) {
   Object.assign(document.body.dataset, {
     step,
     page: getOwnScreen() ? lesson.page : "day",
-    news: getNews(),
+    news: lesson.news,
     pictures: getScreen().isWide ? 1 : 2,
   });
-  const emphasis = getScreen().pile?.() ?? { good: "fine", bad: PILES[getLessonPile()] }[getNews()] ?? "ink";
+  const emphasis = getScreen().pile?.() ?? { good: "fine", bad: PILES[getLessonPile()] }[lesson.news] ?? "ink";
   document.body.style.setProperty("--asked", `var(--${emphasis})`);
   setText($("#change"), step === "ask" ? lesson.change : "");
   $("header").classList.toggle("with-change", Boolean($("#change").textContent));
@@ -250,8 +249,10 @@ function renderFrame(now) {
   }
 }
 
+const canPlay = () => Boolean(getScreen().advance) && !getScreen().isStill?.();
+
 function setPlaying(shouldPlay = !isPlaying) {
-  isPlaying = shouldPlay && Boolean(getScreen().advance);
+  isPlaying = shouldPlay && canPlay();
   renderPlayButton();
   requestRedraw();
 }
@@ -318,6 +319,7 @@ window.journeysim = {
   open: openLesson,
   cause: () => scenes[0].cause,
   player: () => journeyPlayer,
+  town: () => townPlayer,
   columns: () => scenes[0].columns,
   quiz: selectQuizQuestions,
   room: (plan, kind = 0) => getRoomCustomers(plan, kind),

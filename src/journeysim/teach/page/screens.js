@@ -5,6 +5,7 @@
 //   titles       returns the titles of both sides, if different from the lesson's
 //   begin        called when the screen opens; the argument is false after a reload or a change of language
 //   isMoving     returns whether the screen plays automatically
+//   isStill      returns whether there is nothing to play, although the screen has `advance`
 //   advance      advances the playback by a number of seconds
 //   draw         draws a frame, given the milliseconds since the previous frame
 //   getSpan      returns the first and last time of the time bar, if different from the lesson's day
@@ -26,13 +27,20 @@ const getVotingHint = () =>
     ? translate("tap a guess for each hand · then tap the picture")
     : formatMessage("count hands with 1–{n}, then Space", { n: getScreen().guesses().length });
 
-// The playback of a screen that unfolds once, as `state.seen` runs from 0 to 1.
-const UNFOLDING = {
+let townPlayer;
+
+function getTownPlayer() {
+  if (townPlayer?.town !== lesson.town) townPlayer = new TownPlayer($("#town"), lesson.town);
+  return townPlayer;
+}
+
+// Return the playback of a screen that unfolds once in `getSeconds()`, as `state.seen` runs from 0 to 1.
+const makeUnfolding = (getSeconds) => ({
   begin: (isNew) => isNew && (state.seen = reducedMotionQuery.matches ? 1 : 0),
   isMoving: () => state.seen < 1,
   advance: (seconds) => {
     if (state.seen >= 1) state.seen = 0;
-    state.seen = Math.min(1, state.seen + seconds / PERSON_SECONDS);
+    state.seen = Math.min(1, state.seen + seconds / getSeconds());
     if (state.seen === 1) setPlaying(false);
   },
   // The first press skips to the end of the animation.
@@ -42,7 +50,7 @@ const UNFOLDING = {
     setPlaying(false);
     return true;
   },
-};
+});
 
 const SCREENS = {
   ask: {
@@ -76,7 +84,7 @@ const SCREENS = {
     guesses: () => buildDayGuesses(lesson.right),
   },
   person: {
-    ...UNFOLDING,
+    ...makeUnfolding(() => PERSON_SECONDS),
     headline: () =>
       formatVisitCaption(
         "{time}: the same customer, *{name}*, visits both.",
@@ -97,15 +105,6 @@ const SCREENS = {
     headline: () => lesson.typical,
     footnote: () => joinNotes(describeTypicalDays(), describeBehaviour()),
     draw: () => drawDays(panels, lesson.each_day, lesson.usual_day, getLessonPile()),
-  },
-  stories: {
-    ...UNFOLDING,
-    headline: () => lesson.year.stories.text,
-    footnote: () =>
-      formatMessage("one figure = {n} stories told or heard", {
-        n: formatNumber(getStoriesPerFigure(lesson.year.stories)),
-      }),
-    draw: () => drawStories(panels, lesson.year.stories, state.seen),
   },
   year: {
     titles: () => {
@@ -151,6 +150,13 @@ const SCREENS = {
         handleGuess,
       );
     },
+  },
+  town: {
+    ...makeUnfolding(() => getTownPlayer().seconds),
+    isWide: true,
+    isStill: () => reducedMotionQuery.matches,
+    headline: () => lesson.town.title,
+    draw: () => getTownPlayer().show(state.seen),
   },
   // The summary of each lesson's yearly effect, revealed one lesson at a time.
   street: {
@@ -248,8 +254,8 @@ function listSteps(lessonData) {
     reveal: true,
     person: lessonData.followed,
     typical: lessonData.typical,
-    stories: lessonData.year?.stories,
     year: lessonData.year,
+    town: lessonData.town,
     // Beside the chain, the list is worth a screen only if it compares lessons.
     street: isLast && listSummaryRows().length > (lessonData.chain ? 1 : 0),
     chain: lessonData.chain,
