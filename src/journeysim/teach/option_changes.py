@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from journeysim.answer.decision.changes import compare_definitions
@@ -12,7 +12,6 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.answer.wording.settings import describe_new_value, is_relative_change
 from journeysim.journey.schema.patches import join_path, split_path
 from journeysim.journey.schema.sketch import to_short_map
-from journeysim.journey.yaml.scalars import is_duration
 from journeysim.language import _, capitalise, translate_name
 from journeysim.scenario.scenario import Option, Scenario
 
@@ -44,9 +43,9 @@ def _compare_values(scenario: Scenario, option: Option, setting: Finding) -> str
     if is_relative_change(value):
         value = _find_value(scenario, option, path)
     today = _find_value(scenario, scenario.baseline_option, path)
-    if today is None and not is_duration(value):
+    if today is None and (not isinstance(value, str) or value.endswith("%")):
         # The model knows the defaults, but its durations have lost their units.
-        today = _follow_path(scenario.baseline_option.journey.model_dump(mode="json"), split_path(path))
+        today = _follow_path(scenario.baseline_option.journey, split_path(path))
     return describe_new_value(path, today, value, setting.facts.get("to", ""))
 
 
@@ -65,7 +64,9 @@ def _follow_path(data: Any, keys: Sequence[str]) -> str | float | None:
     for key in keys:
         if isinstance(data, dict) and "to" in data and key not in data:  # a single route, without its list
             data = [data]
-        data = _find_route(data, key) if isinstance(data, list) else _get_entry(data, key)
+        elif isinstance(data, dict) and len(data) == 1 and key == "mean":  # the path skips the distribution
+            (data,) = data.values()
+        data = _find_route(data, key) if isinstance(data, list | tuple) else _get_entry(data, key)
     if isinstance(data, dict) and len(data) == 1:
         (parameters,) = data.values()
         data = data.get("constant", _get_entry(parameters, "mean"))
@@ -73,7 +74,7 @@ def _follow_path(data: Any, keys: Sequence[str]) -> str | float | None:
 
 
 def _get_entry(data: Any, key: str) -> Any:
-    return data.get(key) if isinstance(data, dict) else None
+    return data.get(key) if isinstance(data, Mapping) else getattr(data, key, None)
 
 
 def _find_route(routes: Sequence[Any], name: str) -> Any:

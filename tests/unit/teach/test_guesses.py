@@ -108,6 +108,11 @@ def test_lesson_about_several_visits_asks_for_a_count_and_gives_the_wait(tmp_pat
 @pytest.mark.parametrize(
     ("change", "english", "chinese"),
     [
+        (
+            "hours.mon-fri: 09:00-13:00",
+            "Opening hours on Mon to Fri changed from 09:00-12:00 to 09:00-13:00.",
+            "周一至周五的营业时间由 09:00-12:00 改为 09:00-13:00。",
+        ),
         (SOONER, 'The time for "寄卡" shortened from 6 days to 2 days.', "“寄卡”的时间由 6 天缩短为 2 天。"),
         (
             "touchpoints.申请.next.到店.after: 8 days",
