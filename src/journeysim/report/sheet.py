@@ -265,9 +265,9 @@ def draw_lines_with_bands(
     for (option, (at, mean, low, high)), style in zip(
         curves.items(), styles or make_line_styles(len(curves)), strict=True
     ):
-        # A single point needs a marker to be visible.
+        # A single point needs a marker, and its band an edge, to be visible.
         axes.plot(at, mean, label=option, linewidth=1.8, marker="o" if at.size == 1 else "", **style)
-        axes.fill_between(at, low, high, color=style["color"], alpha=opacity, linewidth=0)
+        axes.fill_between(at, low, high, color=style["color"], alpha=opacity, linewidth=5 * (at.size == 1))
     set_number_formatter(axes.yaxis)
 
 
