@@ -71,7 +71,7 @@ def test_option_behaviour_affects_scores_but_not_waits(cli):
     assert versus["wait_mean_min"]["difference"] == 0
 
 
-def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
+def test_tables_show_scores_and_name_the_worst_point(cli):
     cli.write("two.yaml", BRANCH)
     done = cli("run", "two.yaml", "--table", "all", *FEW)
     assert done.returncode == 0
@@ -80,7 +80,7 @@ def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
     # A wide table continues below, so the three headings need not share a line.
     tables = done.stdout.partition("By touchpoint")[0]
     assert all(heading in tables for heading in ("NPS of", "score", "satisfied"))
-    assert "The lowest point of the emotion curve (the mean score at each touchpoint) is counter." in lines
+    assert any(line.startswith("Worst point") and "“Counter”" in line for line in lines)
     form = done.stdout.partition("By touchpoint")[2].partition("\nform")[2].lstrip().splitlines()[0]
     assert "-" in form.split()
 

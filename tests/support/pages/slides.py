@@ -9,12 +9,23 @@ from journeysim.report.drawing.slide import SlideContent, lay_out_slide
 from tests.support.pages.drawings import find_overlaps
 
 
+def read_count(shown) -> int:
+    """Return the number that a reader sees."""
+    return 0 if shown.text == "<1" else int(shown.text)
+
+
 def check_counts(content: SlideContent) -> None:
-    """Assert that every customer finishes or is lost, and that a band never widens."""
+    """Assert that the arrows add up to the totals and these to 100, and that a band never widens."""
     for band in content.bands:
         ends = [band.totals[kind].value for kind in ("finished", "gave_up", "lost")]
         assert sum(ends) == pytest.approx(1, abs=0.015)
         assert band.cells[-1].kept[1] == pytest.approx(ends[0], abs=0.03)
+        totals = {kind: read_count(band.totals[kind]) for kind in ("finished", "gave_up", "lost")}
+        assert sum(totals.values()) == 100
+        assert abs(totals["finished"] - 100 * ends[0]) <= 0.5
+        for kind in ("gave_up", "lost"):
+            arrows = [each for cell in band.cells for each in cell.exits if each.kind == kind]
+            assert sum(read_count(each.share) for each in arrows) == totals[kind]
         for cell in band.cells:
             assert 0 <= cell.reached.value <= 1 + 1e-9
             assert cell.kept[1] <= cell.kept[0] + 1e-3

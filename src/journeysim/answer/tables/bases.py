@@ -1,4 +1,4 @@
-"""The notes that say whom a table's shares cover, wherever a reader could assume otherwise."""
+"""The notes that say whom a table's shares and counts cover, wherever a reader could assume otherwise."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _NEARLY_ALL = 0.995
 
 
 def explain_bases(scenario: Scenario, metrics: Iterable[str], scope: str = "all") -> list[str]:
-    """Return a sentence for each base of the shares among some metrics, unless it is obvious."""
+    """Return a sentence for each base of the figures among some metrics, unless it is obvious."""
     shown, notes = set(metrics), []
     if (
         scope != "touchpoint"
@@ -38,6 +38,10 @@ def explain_bases(scenario: Scenario, metrics: Iterable[str], scope: str = "all"
                 "Cases closed in time include those that end early without success, as when a "
                 "customer walks away."
             )
+        )
+    if "lost" in shown:
+        notes.append(
+            _("Customers lost include newcomers who left again; retention counts only the original ones.")
         )
     return notes
 

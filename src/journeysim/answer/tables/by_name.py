@@ -137,7 +137,7 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
     "back-office": ResultTable(
         _for_all_options(case_tables.build_back_office_tables), _select_rows("work", "work_date")
     ),
-    "touchpoints": ResultTable(_for_all_options(tables.build_touchpoint_tables), _select_rows("touchpoint")),
+    "touchpoints": _break_down(breakdowns.TOUCHPOINTS),
     "staff": _break_down(breakdowns.STAFF),
     "hours": ResultTable(over_time.build_hours_tables, _select_rows("half_hour")),
     "days": _break_down(breakdowns.DAY_TYPES, breakdowns.CHANGED_DAY_SETS),

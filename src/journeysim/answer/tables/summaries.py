@@ -361,25 +361,8 @@ def build_detail_tables(run: ComparedRun) -> list[DataTable]:
     tables += [table for build in market_builders if in_market for table in build(run)]
     for breakdown in (BRANCHES, VISIT_SEGMENTS, DAY_TYPES, CHANGED_DAY_SETS):
         tables += build_breakdown_tables(run, breakdown)
-    tables += build_touchpoint_tables(run, [run.baseline])
+    tables += build_breakdown_tables(run, TOUCHPOINTS, [run.baseline])
     return drop_repeated_notes([*tables, *build_breakdown_tables(run, STAFF)])
-
-
-def build_touchpoint_tables(run: ComparedRun, options: Sequence[OptionResult]) -> list[DataTable]:
-    """Build the table of the touchpoints that customers visit, with a note on the lowest-scoring one."""
-    by_lowest: dict[str, list[str]] = {}
-    for option in options:
-        if len(scores := get_touchpoint_scores(option)) > 1:
-            by_lowest.setdefault(min(scores, key=scores.__getitem__), []).append(option.name)
-    note = _("The lowest point of the emotion curve (the mean score at each touchpoint) is {touchpoint}.")
-    places = [
-        _("{touchpoint} with {options}").format(touchpoint=lowest, options=format_name_preview(names))
-        if len(by_lowest) > 1
-        else translate_name(lowest)
-        for lowest, names in by_lowest.items()
-    ]
-    tables = build_breakdown_tables(run, TOUCHPOINTS, options)
-    return _add_notes(tables, note.format(touchpoint=_("; ").join(places))) if places else tables
 
 
 # Market tables
@@ -437,7 +420,8 @@ def build_churn_tables(run: ComparedRun) -> list[DataTable]:
         rows.append((translate_name(option.name), *(cells[place] for cells in by_part)))
         shares = (f"{estimate.mean / total:.0%}" if total else "-" for estimate in estimates)
         rows.append((f"  {_('share of total')}", *shares))
-    return [DataTable(caption, (_("option"), *map(_format_part_heading, names)), tuple(rows))]
+    head, notes = (_("option"), *map(_format_part_heading, names)), explain_bases(run.scenario, [LOST.metric])
+    return [DataTable(caption, head, tuple(rows), tuple(notes))]
 
 
 def build_newcomer_tables(run: ComparedRun, options: Options = None) -> list[DataTable]:
@@ -539,7 +523,8 @@ def build_monthly_tables(run: ComparedRun, options: Options = None) -> list[Data
         )
         for option in options or [run.baseline, *others][:_MAX_MONTHLY_TABLES]
     ]
-    return [add_dates_to_table(run, table, shown) for table in tables]
+    dated = [add_dates_to_table(run, table, shown) for table in tables]
+    return _add_notes(dated, *explain_bases(run.scenario, [LOST.metric]))
 
 
 def _get_month_estimates(option: OptionResult, month: int, retention: Curve | None) -> dict[str, Estimate]:

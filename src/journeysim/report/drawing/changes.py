@@ -149,7 +149,9 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
     for target in dict.fromkeys(key for its in routes for key in its):
         shares = [format_share(its[target].share) if target in its else "0%" for its in routes]
         delays = [its[target].delay or _("no delay") for its in routes if target in its]
-        if len(delays) > 1:
+        if len(delays) > 1 and (delay_name := routes[0][target].delay_name):
+            yield from _describe("{name} {change}", delays, name=delay_name)
+        elif len(delays) > 1:
             yield from _describe(
                 _("wait for {touchpoint} {change}"), delays, touchpoint=format_display_name(target)
             )

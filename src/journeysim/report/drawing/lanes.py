@@ -6,8 +6,6 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-import numpy as np
-
 from journeysim.language import _
 from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
 from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversations
@@ -212,7 +210,9 @@ def _format_link_label(link: RowLink) -> str:
     The label has the target's number, its title and the share of customers.
     """
     target = f"{link.target.number} {link.target.title}"
-    share = _(", ").join(filter(None, (_format_share_label(link.route), link.route.delay)))
+    share = _(", ").join(
+        filter(None, (_format_share_label(link.route), link.route.delay_name, link.route.delay))
+    )
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
@@ -384,25 +384,21 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
     """Return the wrapped text lines of a touchpoint's box in the diagram, from top to bottom."""
     inner = width - 2 * PAD
     planned, simulated = card.planned, card.simulated or NO_SIMULATED_RESULTS
-    lost_by_name = sum(share for _name, kind, share in planned.outcomes if kind == "loss") * (
-        1 - card.fail_share
-    )
     marks = {"success": ("✓ ", TextRole.BETTER), "loss": ("✗ ", TextRole.WORSE), None: ("", TextRole.PLAIN)}
     outcomes = [
         (f"{marks[kind][0]}{format_share(share)} {format_display_name(name)}", marks[kind][1])
         for name, kind, share in planned.outcomes
     ]
-    served = 1 - np.nansum([simulated.gave_up_share, simulated.turned_away_share])
     tags = [
         (text.format(share=format_share(share)), ink)
         for share, least, text, ink in (
+            (simulated.withdrawn_share, 0.005, _("✗ {share} withdraw on the way here"), TextRole.WORSE),
             (planned.start_share, 0.005, _("▸ {share} start here"), TextRole.PLAIN),
             (card.fail_share, 0.0, _("{share} fail"), TextRole.PLAIN),
-            (planned.finish_share * served, 0.005, _("✓ {share} finish here"), TextRole.BETTER),
-            ((planned.loss_share - lost_by_name) * served, 1e-9, _("✗ {share} drop out"), TextRole.WORSE),
+            (planned.finish_share, 0.005, _("✓ {share} finish here"), TextRole.BETTER),
+            (planned.drop_out_share, 0.0, _("✗ {share} drop out"), TextRole.WORSE),
             (simulated.gave_up_share, 0.0, _("✗ {share} give up"), TextRole.WORSE),
             (simulated.turned_away_share, 0.0, _("✗ {share} turned away"), TextRole.WORSE),
-            (simulated.withdrawn_share, 0.005, _("✗ {share} withdraw while waiting"), TextRole.WORSE),
         )
         if share > least
     ]
@@ -512,13 +508,13 @@ def _place_route_labels(
     for route, source in _iter_straight_routes(routing, card_boxes):
         gap = GAP + DELAY_GAP * bool(route.delay)
         yield from _place_straight_label(route, source, gap)
-        delay = [(wrap_to_width(route.delay, SMALL_FONT, gap - 0.04, 3), SMALL_FONT, TextRole.STRONG)]
+        delay = [(_wrap_delay(route, gap - 0.04, 3), SMALL_FONT, TextRole.STRONG)]
         yield from stack_texts(
             delay, source.right + gap / 2, source.y + source.height / 2 + 0.07, align=Align.CENTRE
         )
     height = compute_line_height(SMALL_FONT)
     for port, route in _list_arrival_ports(routing):
-        wrapped = wrap_to_width(route.delay, SMALL_FONT, DELAY_PORT_GAP - 0.04, DELAY_LINES - 1)
+        wrapped = _wrap_delay(route, DELAY_PORT_GAP - 0.04, DELAY_LINES - 1)
         if lines := [*filter(None, (_format_share_label(route), *wrapped))]:
             box = card_boxes[port.column]
             offset = _ARROWHEAD_SPACE - 0.02 + tracks.label_row[port] * height
@@ -527,6 +523,13 @@ def _place_route_labels(
             yield place_text(
                 lines, SMALL_FONT, tracks.port_x[port], top, align=Align.CENTRE, has_background=True
             )
+
+
+def _wrap_delay(route: DrawnRoute, width: float, max_lines: int) -> list[str]:
+    """Return the lines of a route's delay, below as much of its name as there is room for."""
+    time = wrap_to_width(route.delay, SMALL_FONT, width, max_lines)
+    spare = max_lines - len(time)
+    return [*(wrap_to_width(route.delay_name, SMALL_FONT, width, spare) if spare else ()), *time]
 
 
 def _format_share_label(route: DrawnRoute) -> str:

@@ -18,6 +18,7 @@ from journeysim.report.drawing.content import (
     SimulatedTouchpoint,
     TouchpointCard,
 )
+from journeysim.report.drawing.departures import round_departures
 from journeysim.report.drawing.emotion import build_emotion_lane
 from journeysim.report.drawing.formats import format_duration, format_mean_count, format_simulated_duration
 from journeysim.report.drawing.lanes import (
@@ -71,6 +72,7 @@ def lay_out_drawing(content: DrawingContent) -> Drawing:
 
     No two texts overlap, and no two cards or other boxes overlap.
     """
+    content = round_departures(content)
     rows = split_into_rows(content)
     width = max(row.width for row in rows)
     head, y = _lay_out_header(content, width)
@@ -205,8 +207,7 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
     has_bars = not content.is_sketch or any(card.planned.service_min > 0 for card in cards)
     has_star = any(card.has_star for card in cards)
     onward = _(
-        "route: wider means more customers; the label is the share of those served who take it (no label: "
-        "all)"
+        "route: wider means more customers; the label is the share of the step's customers (no label: all)"
     )
     moment = _("most visited moments of truth, which weigh more in customers' memory")
     entries: tuple[tuple[object, IconKind | StrokeKind | PanelKind, str], ...] = (

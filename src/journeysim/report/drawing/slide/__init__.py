@@ -1,7 +1,8 @@
 """The picture of one need's journey on a 16:9 slide, which the report and the animation also show.
 
-`content` turns the figures of a run into columns and bands, and `wording` states the finding. `columns`,
-`band`, `notes` and `layout` position them as outlines and texts, with the help of `labels`.
+`content` turns the figures of a run into columns and bands, whose whole numbers come from `flow`, and
+`wording` states the finding. `columns`, `band`, `notes` and `layout` position them as outlines and texts,
+with the help of `labels`.
 """
 
 from journeysim.report.drawing.slide.band import lay_out_band

@@ -148,7 +148,7 @@ def _build_exit_arrows(cell: Cell, box: Box, lane: Box, length: float) -> Iterat
     widths = {
         kind: min(max(share * lane.height, 0.025), box.width / 3, 1.6 * length)
         for kind, share in shares.items()
-        if share >= 0.005
+        if any(each.has_arrow for each in cell.exits if each.kind == kind)
     }
     left = box.middle - (sum(widths.values()) + 0.09 * (len(widths) - 1)) / 2
     top, tip = lane.y + cell.kept[1] * lane.height, lane.bottom + length
@@ -292,7 +292,8 @@ def _lay_out_exits(
 
 
 def _format_exit(exit_: Exit) -> str:
-    return mark_change(f"{exit_.share.text} {exit_.label}", exit_.share.judge())
+    text = _("{people} {leave}").format(people=exit_.share.text, leave=exit_.label)
+    return mark_change(text if exit_.label else exit_.share.text, exit_.share.judge())
 
 
 def lay_out_work(band: Band, boxes: Sequence[Box], top: float) -> tuple[list[Shape], float]:

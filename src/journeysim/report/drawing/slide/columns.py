@@ -45,7 +45,7 @@ _TIP = 0.09
 
 def _group_stages(columns: Sequence[Column]) -> list[tuple[str, list[int]]]:
     """Return each stage with the indices of its columns; nothing if the stages only repeat the steps."""
-    if all(each.stage == each.title for each in columns if each.parts):
+    if all(each.stage == each.title for each in columns if each.parts and not each.is_named):
         return []
     groups = groupby(range(len(columns)), lambda number: columns[number].stage)
     return [(stage, [*numbers]) for stage, numbers in groups]
@@ -62,7 +62,7 @@ def _name_columns(content: SlideContent) -> list[Column]:
     texts = {"queue": _("Queue for “{step}”"), "delay": waiting, "back": waiting}
     texts = {"queue": "", "delay": ""} if measure_captions(content) else texts
     return [
-        replace(each, title=texts.get(each.kind, "{step}").format(step=each.title))
+        each if each.is_named else replace(each, title=texts.get(each.kind, "{step}").format(step=each.title))
         for each in content.columns
     ]
 

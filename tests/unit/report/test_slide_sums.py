@@ -1,0 +1,96 @@
+"""What a room checks on a drawing: its sums, its worst point, and who is blamed for a delay."""
+
+import re
+
+import pytest
+from tests.support.pages.drawings import find_overlaps
+from tests.support.pages.slides import check_counts, check_layout, list_texts, read_count
+from tests.support.printed import format_run_tables
+
+from journeysim import load_journey, run
+from journeysim.report.drawing import build_drawing_content, build_slide
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.slide import lay_out_slide
+
+pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+
+
+def make_card(**delay):
+    touchpoints = {
+        "apply": {"stage": "Applying", "next": [{"to": "check", "acceptable_wait": "3 days"}]},
+        "check": {
+            "stage": "Approval",
+            "without_customer": True,
+            "lane": "back",
+            "service_time": {"constant": "25 min"},
+            "next": [{"to": "activate", "after": "10 days", **delay}],
+        },
+        "activate": {"stage": "Use", "service_time": "5 min", "next": [{"to": "leave", "outcome": "active"}]},
+    }
+    journey = {"journey": "Card", "arrivals": "10 per day", "outcomes": {"active": {"kind": "success"}}}
+    return load_journey(journey | {"touchpoints": touchpoints})
+
+
+@pytest.fixture(scope="module")
+def branch():
+    points = {
+        "door": {"served_by": "hosts", "service_time": "1 min", "next": {"counter": "88%", "advice": "12%"}},
+        "counter": {"served_by": "cashiers", "service_time": "6 min", "next": "leave"},
+        "advice": {"served_by": "advisers", "service_time": "15 min", "failure_rate": 0.1},
+    }
+    journey = {"journey": "Branch", "arrivals": "22 per hour", "patience": "15 min", "touchpoints": points}
+    staff = {"hosts": 1, "cashiers": 2, "advisers": 1}
+    return run(journey | {"staff": staff}, days=10, replications=2, jobs=1)
+
+
+def test_each_number_of_a_band_follows_from_those_before_it(branch):
+    content = build_slide(branch, with_queues=True)
+    check_counts(content)
+    cells = content.bands[0].cells
+    coming = [read_count(cell.reached) for cell in cells]
+    going = [read_count(cell.reached) - sum(read_count(each.share) for each in cell.exits) for cell in cells]
+    # The queue and the step of the door, the counter and advice, and then the end.
+    assert [coming[at] for at in (0, 1, 3, 5)] == [100, going[0], going[2], going[4]]
+    assert coming[2] + coming[4] == going[1]
+    assert going[3] + going[5] == coming[6]
+
+
+def test_the_ways_out_of_each_touchpoint_of_a_blueprint_add_up(branch):
+    texts = list_texts(
+        lay_out_drawing(build_drawing_content(branch.scenario.baseline_option.journey, branch))
+    )
+    shares = [
+        re.fullmatch(r"(?:[✓✗] )?(\d+)%(?: finish here| give up| drop out| turned away)?", t) for t in texts
+    ]
+    assert sum(int(each[1]) for each in shares if each) == 300
+
+
+def test_the_table_names_the_worst_point_of_the_slide_and_not_the_lowest_score(branch):
+    content, scores = build_slide(branch), branch.baseline.by("touchpoint")
+    assert scores["advice"]["score_mean"].mean < scores["counter"]["score_mean"].mean
+    assert content.figures.worst == ("queue", "counter")
+    assert f"Worst point: {content.worst_point}." in format_run_tables(branch)
+    assert "The curve is lower at the queue for “Advice”, but far fewer are upset there." in content.notes
+
+
+def test_a_named_delay_has_its_own_column_in_the_stage_where_it_begins():
+    journey = make_card(name="posting the card")
+    done = run(journey, days=20, replications=1, jobs=1)
+    content = build_slide(done)
+    check_layout(content)
+    assert [(each.title, each.stage) for each in content.columns[1:4]] == [
+        ("Check", "Approval"), ("Posting the card", "Approval"), ("Activate", "Use"),
+    ]  # fmt: skip
+    check, posting = (cell.duration_min.value / 1440 for cell in content.bands[0].cells[1:3])
+    assert check < 1 < 9 < posting
+    assert content.headline.endswith("the worst point is “Posting the card”")
+    assert "Posting the card" in list_texts(lay_out_slide(content))
+    blueprint = lay_out_drawing(build_drawing_content(journey, done))
+    assert find_overlaps(blueprint) == []
+    assert any(text.startswith("Worst point: “Posting the card”") for text in list_texts(blueprint))
+
+
+def test_work_within_an_unnamed_wait_keeps_its_stage_and_states_its_own_time():
+    content = build_slide(run(make_card(), days=20, replications=1, jobs=1))
+    assert content.columns[1].stage == "Approval"
+    assert content.bands[0].cells[1].work == (("Check", "25.0 min"),)
