@@ -12,7 +12,7 @@ from typing import NamedTuple
 import numpy as np
 import polars as pl
 
-from journeysim.report.town.story import LEAVE, Town
+from journeysim.report.town.story import LEAVE, Side, Town
 from journeysim.utils.units import FloatArray, IntArray
 
 _COLUMNS, _ROWS, _PLOT = 12, 6, np.array([0.6, 0.55])
@@ -121,7 +121,7 @@ class Layout:
         """Return real tellings for each town, with about so many listeners in the more talkative one.
 
         A drawn listener stands for as many real ones in both towns, and each kind of story has its typical
-        audience.
+        audience. How much people tell follows the run's means, so that the faces agree with its numbers.
         """
         tellings = [_group_tellings(side.hearings) for side in self.town.sides]
         size = pl.col("listener").list.len().cast(pl.Int64)
@@ -129,16 +129,21 @@ class Layout:
         audiences = pl.concat(tellings).group_by(_KIND).agg(audience=typical)
         heard_per_listener = max(1, *(side.hearings.height / listeners for side in self.town.sides))
         return [
-            self._choose_tellings(each.join(audiences, _KIND).with_columns(size=size), heard_per_listener)
-            for each in tellings
+            self._choose_tellings(
+                side, each.join(audiences, _KIND).with_columns(size=size), heard_per_listener
+            )
+            for side, each in zip(self.town.sides, tellings, strict=True)
         ]
 
-    def _choose_tellings(self, tellings: pl.DataFrame, heard_per_listener: float) -> list[Telling]:
+    def _choose_tellings(
+        self, side: Side, tellings: pl.DataFrame, heard_per_listener: float
+    ) -> list[Telling]:
         """Space the tellings as the hearings are, and prefer tellers who keep clear of the recent ones."""
         due = []
         for (sign, is_media), rows in tellings.group_by(_KIND):
             so_far = np.bincount(rows["month"], rows["size"]).cumsum().astype(np.int64)
-            faces = round(so_far[-1] / heard_per_listener / rows["audience"][0])
+            heard = so_far[-1] if is_media else side.heard[sign]
+            faces = round(heard / heard_per_listener / rows["audience"][0])
             due += [(time, sign, is_media) for time in find_times(so_far, faces)]
         misfit = (pl.col("size") - pl.col("audience")).abs()
         best = tellings.sort(misfit, "story", "teller").group_by("month", *_KIND).head(_CANDIDATES)

@@ -25,6 +25,7 @@ from journeysim.report.run_inputs import choose_language
 from journeysim.report.town import wording
 from journeysim.report.town.layout import CORNERS, DOOR, FLOW_HEIGHTS, TOWN_WIDTH, Layout, Telling
 from journeysim.report.town.story import LEAVE, Town, read_town
+from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, BETTER, OPTION_COLOUR, TONES, WORSE, Tone
 from journeysim.utils.units import FloatArray
 
@@ -36,7 +37,7 @@ _FULL_OPINION = 0.15
 """The lead in opinion that has the fullest colour. It is fixed, so that a small effect looks small."""
 _SIGNED_SHADE = 0.34
 """From this share of the fullest colour, a house also has a plus or minus, which survives a grey printout."""
-_LISTENERS_IN_STILL = 100
+_LISTENERS_IN_STILL, _TITLE_COLUMNS = 100, 80
 _TONES = {1: BETTER, -1: WORSE}
 _TITLE_Y, _NAME_Y, _KEY_Y, _FOOTER_Y = 8.5, 7.72, 0.78, 0.27
 _HOUSE = np.array([(-18, -18), (-18, 3), (-23, 3), (0, 20), (23, 3), (18, 3), (18, -18)]) / 80
@@ -137,7 +138,8 @@ class Painter:
             self._paint_faces([(x, _KEY_Y - 0.27)], sign, is_media=is_media)
             x += 0.8 + self._write(x + 0.28, _KEY_Y, text, 16, 1.6)
         self._paint_houses(np.array([(x, _KEY_Y), (x + 0.58, _KEY_Y)]), np.array([-1.0, 1.0]))
-        x += 1.3 + self._write(x + 0.95, _KEY_Y, _("think worse or better of us than at the start"), 16, 5.2)
+        text = _("think worse or better of us than people did at the start")
+        x += 1.3 + self._write(x + 0.95, _KEY_Y, text, 16, 5.8)
         self._mark((x, _KEY_Y), 24, BASELINE_COLOUR, _PERSON, width=0)
         customers = self.layout.customers_per_figure
         text = translate_plural("is {n:,} customer", "is {n:,} customers", customers).format(n=customers)
@@ -191,7 +193,10 @@ class Painter:
         self._write_title(f"{tone.mark} {wording.write_title(town)}", tone.colour)
 
     def _write_title(self, text: str, colour: str) -> None:
-        self._write(MARGIN, _TITLE_Y, text, 32, WIDTH - 2 * MARGIN, lines=2, color=colour, weight="bold")
+        size, lines = (32, 1) if measure_display_width(text) <= _TITLE_COLUMNS else (22, 2)
+        self._write(
+            MARGIN, _TITLE_Y, text, size, WIDTH - 2 * MARGIN, lines=lines, color=colour, weight="bold"
+        )
 
     def _write_flow(self, flow: int, month: int, tone: Tone) -> None:
         y, level = FLOW_HEIGHTS[flow] - 0.48, self.town.sides[0].flows[flow, month]

@@ -48,6 +48,7 @@ class Side:
 
     name: str
     flows: IntArray  # shape (flows, months + 1), the run's customers so far
+    heard: dict[int, float]  # by sign, the run's stories heard from other people over the horizon
     opinions: FloatArray  # shape (months + 1, people); like the next two, of one replication
     hearings: pl.DataFrame  # month, story, sign, listener and teller, which is -1 for the media
     joiners: list[IntArray]  # the people who join in each month
@@ -119,8 +120,8 @@ def read_town(given: Run, option: str | None) -> Town:
     people = np.repeat(np.arange(state.network.people), state.network.ties)
     return Town(
         sides=(
-            _read_side(names[0], flows, replayed[names[0]]),
-            _read_side(names[1], flows + gaps.astype(np.int64), replayed[names[1]]),
+            _read_side(run, names[0], flows, replayed[names[0]]),
+            _read_side(run, names[1], flows + gaps.astype(np.int64), replayed[names[1]]),
         ),
         order=order_people(state.market, people, state.network.tie),
         gains=(gains[KEPT], gains[WON]),
@@ -139,7 +140,11 @@ def _read_flows(run: Run, option: str) -> FloatArray:
         monthly.filter(metric=each)["mean"].to_numpy() for each in ("retained", "customers")
     )
     original = retained[-1] / means.filter(metric=RETENTION, month=0)["mean"].item()
-    return np.pad([original - retained, customers - retained], ((0, 0), (1, 0)))
+    # Replications start with slightly different numbers, but readers apply the retention to the scenario's.
+    market = run.scenario.baseline_option.market
+    assert market is not None
+    leavers = sum(branch.customers for branch in market.banks[OURS].branches) * (1 - retained / original)
+    return np.pad([leavers, leavers + customers - original], ((0, 0), (1, 0)))
 
 
 def choose_replication(run: Run, names: tuple[str, str]) -> int:
@@ -155,7 +160,7 @@ def choose_replication(run: Run, names: tuple[str, str]) -> int:
     return int(replications[int(misfit.argmin())])
 
 
-def _read_side(name: str, flows: IntArray, replayed: Projection) -> Side:
+def _read_side(run: Run, name: str, flows: IntArray, replayed: Projection) -> Side:
     trace = replayed.option_state.trace
     assert trace is not None
     assert trace.stories is not None
@@ -170,7 +175,11 @@ def _read_side(name: str, flows: IntArray, replayed: Projection) -> Side:
         pl.DataFrame({new: month[old][month["bank"] == OURS] for new, old in sources.items()}).cast(pl.Int64)
         for month in trace.stories
     )
-    return Side(name, flows, np.array(trace.opinions), hearings, [move["joined"] for move in trace.moves])
+    monthly = run.summary.filter(pl.col("month") > 0, option=name, scope="all")
+    talk = {-1: BAD_STORIES, 1: GOOD_STORIES}
+    heard = {sign: float(monthly.filter(metric=metric)["mean"].sum()) for sign, metric in talk.items()}
+    joiners = [move["joined"] for move in trace.moves]
+    return Side(name, flows, heard, np.array(trace.opinions), hearings, joiners)
 
 
 def _choose_times(ranking: Ranking, names: tuple[str, str]) -> list[Row]:

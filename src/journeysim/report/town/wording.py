@@ -6,7 +6,8 @@ from journeysim.answer.estimates.comparison import BAD_STORIES, GOOD_STORIES
 from journeysim.answer.estimates.gain_sources import CustomerGain
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.renewal import NEW_PICTURE_WARNING
-from journeysim.answer.short.cells import AnswerRow, format_months, format_overall, format_place, format_row
+from journeysim.answer.short.answer import explain_marks
+from journeysim.answer.short.cells import AnswerRow, format_months, format_overall, format_row
 from journeysim.language import _, join_sentences, translate_plural
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.drawing.formats import format_option_name
@@ -55,7 +56,7 @@ def quote_time(row: AnswerRow, option: str) -> str:
     """Return the second line of a bank's sign, which has room only for the time of a peak."""
     if row.key.of_all:
         return quote_row(row, option)
-    return _add_label(format_place(row.key).strip(), row.cells[option].text)
+    return _("around {time}: {minutes}").format(time=row.key.name, minutes=row.cells[option].text)
 
 
 def describe_flow(flow: int, *customers: int) -> str:
@@ -98,7 +99,9 @@ def write_footer(town: Town) -> str:
         "assumed. The marks judge customers, not money."
     )
     renewal = _(NEW_PICTURE_WARNING) if town.is_renewed else ""
-    return join_sentences(filter(None, (describe_guesses(), basis, renewal)))
+    cells = [row.cells[town.sides[1].name].text for row in (*list_time_rows(town), *list_story_rows(town))]
+    marks = map(add_full_stop, explain_marks(cells))
+    return join_sentences(filter(None, (describe_guesses(), basis, *marks, renewal)))
 
 
 def describe_town(town: Town) -> str:
