@@ -23,7 +23,7 @@ from journeysim.market import Network
 from journeysim.market.network.node_ids import order_by_person
 from journeysim.metric_table import FORMER_METRICS
 from journeysim.report.exports import TABLES
-from journeysim.report.figures.overview import _KINDS
+from journeysim.report.plots import _KINDS
 
 MAP = {
     "journey": "Corner", "currency": "EUR", "arrivals": "3 per hour", "patience": "15 min",

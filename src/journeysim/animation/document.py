@@ -36,7 +36,7 @@ from journeysim.report.drawing.formats import ShownValue, format_heading, format
 from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, get_drawn_branch
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
-from journeysim.report.drawing.slide.content import classify_cause
+from journeysim.report.drawing.slide.flow import classify_cause
 from journeysim.scenario.scenario import Scenario, resolve_option_name
 from journeysim.utils.files import check_writable_file, write_atomically
 from journeysim.utils.tones import TONES

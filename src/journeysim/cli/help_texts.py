@@ -111,6 +111,7 @@ Examples:
   journeysim run city-branch --set staff.tellers.count=+1 --replications 100
   journeysim run city-branch --grid staff.tellers.count=-1,+1,+2 -o sweep.png
   journeysim run lunch-hour --months 6 -o answer.xlsx
+  journeysim run lunch-hour --option "One more machine" -o chain.png
   journeysim run RUN --details                          # RUN is the folder of a run
   journeysim run RUN --table staff
 """,

@@ -144,7 +144,7 @@ def _read_table(card: Scorecard, table: RecordTable) -> Reply:
     from journeysim.answer.records.table import TOTAL
 
     options = [option.name for option in card.run.scenario.options]
-    labels, phrases = (dict.fromkeys(LANGUAGES, text) for text in (table.label, table.phrase))
+    labels, phrases = ({str(each): text for each in LANGUAGES} for text in (table.label, table.phrase))
     figure = replace(table.figure, name=table.metric, labels=labels, phrases=phrases, row=None, subject=None)
     whole = MetricKey("all", "", table.figure.name)
     decimals = figure.choose_decimals(

@@ -15,7 +15,7 @@ _UNDER_ONE_PERCENT = 0.004
 
 def round_departures(content: DrawingContent) -> DrawingContent:
     """Return the content with each card's routes and endings as rounded shares of all who come to it."""
-    cards, rounded = [], {}
+    cards, rounded = [], dict[int, DrawnRoute]()
     for card in content.cards:
         own = {
             number: route

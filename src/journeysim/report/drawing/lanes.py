@@ -508,7 +508,7 @@ def _place_route_labels(
     for route, source in _iter_straight_routes(routing, card_boxes):
         gap = GAP + DELAY_GAP * bool(route.delay)
         yield from _place_straight_label(route, source, gap)
-        delay = [(_wrap_delay(route, gap - 0.04, 3), SMALL_FONT, TextRole.STRONG)]
+        delay = [(tuple(_wrap_delay(route, gap - 0.04, 3)), SMALL_FONT, TextRole.STRONG)]
         yield from stack_texts(
             delay, source.right + gap / 2, source.y + source.height / 2 + 0.07, align=Align.CENTRE
         )

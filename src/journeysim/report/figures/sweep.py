@@ -133,13 +133,9 @@ def _draw_panel(
         tone = TONES.get(cells[point].judgement) if panel.row.link == "money" else None
         style = _choose_label_style(point, tone)
         at, gap = np.nan_to_num(y[point], nan=_CEILING), gaps[point]
-        # Beside another line, a label must stand on the side of its own point.
-        near = [y[each] - at for each in x if x[each] == x[point] and abs(y[each] - at) < 2 * gap]
-        sides = [
-            side
-            for side in ((-gap, gap) if at < zero else (gap, -gap))
-            if all(side * each <= 0 for each in near)
-        ]
+        sides = _list_free_sides(
+            -gap if at < zero else gap, [y[each] - at for each in x if x[each] == x[point]]
+        )
         heights = [_clear_range(at, side, band) for side in sides]
         labels.append((x[point], heights, cells[point].text, style))
     ticks = {x[each]: each.tick for each in order}
@@ -149,6 +145,12 @@ def _draw_panel(
     marks = [(x[each], y[each], 0.05) for each in x if y[each] > 0]
     crossings = [(x[each], zero, 0.1) for each, span in ranges.items() if span and span[0] < 0 < span[1]]
     _write_labels(board, labels, [*marks, *crossings])
+
+
+def _list_free_sides(offset: float, neighbours: Sequence[float]) -> list[float]:
+    """Return the offsets, preferred first, at which a label is not nearer to another line's point."""
+    near = [each for each in neighbours if abs(each) < 2 * abs(offset)]
+    return [side for side in (offset, -offset) if all(side * each <= 0 for each in near)]
 
 
 def _clear_range(y: float, offset: float, band: FloatArray) -> float:

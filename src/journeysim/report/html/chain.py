@@ -17,6 +17,7 @@ from journeysim.answer.estimates.comparison import (
     SERVICE_LEVEL,
 )
 from journeysim.answer.estimates.effects import EffectSize, MetricEffect, compare_options
+from journeysim.answer.estimates.gain_sources import KEPT, split_customers
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.remarks import format_days_phrase
@@ -31,16 +32,14 @@ from journeysim.answer.wording.figures import (
 )
 from journeysim.language import _, join_sentences, translate_name
 from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.report.figures.findings import describe_no_difference, qualify, state_retention, state_stories
 from journeysim.report.html.chain_money import build_money_part
 from journeysim.report.html.chain_parts import (
     ChainContext,
     ChainPart,
-    OptionSelection,
     compose_sentence,
-    describe_no_difference,
     get_mean,
     label_months,
-    qualify,
 )
 from journeysim.report.html.page_charts import Bar, BarChart, lay_out_lines
 from journeysim.utils.units import HALF_HOUR_MIN, format_time
@@ -54,7 +53,6 @@ _MIN_CASE_DAYS = 1.0
 """If a case takes at least this many days, the days matter more to customers than the minutes in a queue."""
 _MIN_VISIBLE_GAP = 0.25
 """Retention curves are hard to tell apart if their gap is below this fraction of the baseline's loss."""
-_RETAINED = "retained_fraction"
 
 
 def build_chain(card: Scorecard, *, has_picture: bool = False) -> tuple[ChainPart, ...]:
@@ -378,40 +376,8 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
         tuple(bars),
         (("bad", _("bad stories heard")), ("good", _("good stories heard"))),
     )
-    finding = _("People hear {bad} bad and {good} good stories a year")
-    clause = ""
-    if (named := selection.named) is not None:
-        its_bad, its_good = told[named.name]
-        more_bad, more_good = round(its_bad) - round(bad), round(its_good) - round(good)
-        clause = _describe_stories(context.card, named, more_bad, more_good)
-    sentence = compose_sentence(finding.format(bad=bars[0].left_text, good=bars[0].text), clause)
+    sentence = compose_sentence(state_stories(context.card, selection.named))
     return ChainPart("stories", _("What people told each other"), sentence, bars=chart, note=selection.note)
-
-
-def _describe_stories(card: Scorecard, option: OptionResult, more_bad: int, more_good: int) -> str:
-    """Return a phrase that describes a what-if option's clearest effect on word of mouth.
-
-    ``more_bad`` and ``more_good`` are the changes in the number of stories heard a year.
-    """
-    bad = (
-        _("with “{option}”, they hear {n} more bad ones")
-        if more_bad > 0
-        else _("with “{option}”, they hear {n} fewer bad ones")
-    )
-    good = (
-        _("with “{option}”, they hear {n} more good ones")
-        if more_good > 0
-        else _("with “{option}”, they hear {n} fewer good ones")
-    )
-    effects = [
-        (card.get_comparison(option, metric).real, abs(change), clause)
-        for metric, change, clause in (("told_bad", more_bad, bad), ("told_good", more_good, good))
-        if change
-    ]
-    if not effects:
-        return describe_no_difference(option)
-    is_significant, count, clause = max(effects)
-    return qualify(clause.format(option=option.name, n=f"{count:,}"), is_significant=is_significant)
 
 
 def _build_retention(context: ChainContext) -> ChainPart | None:
@@ -457,35 +423,19 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
         )
         title = _("Close-up: customers kept, compared with {baseline}").format(baseline=context.baseline.name)
         charts.append(lay_out_lines(title, differences, ticks, x_title=x_title))
-    finding = _("{share} of the initial customers remain at the end of month {months}").format(
-        share=series[0].label, months=months
-    )
-    sentence = compose_sentence(finding, _describe_retention(context.card, selection, gaps, months))
+    finding = state_retention(context.card, selection.named)
+    sentence = compose_sentence(_add_total(finding, context.card, selection.named))
     return ChainPart("retention", _("Retention"), sentence, tuple(charts), series, note=selection.note)
 
 
-def _describe_retention(
-    card: Scorecard, selection: OptionSelection, gaps: Mapping[str, Mapping[int, float]], months: int
-) -> str:
-    """Return a phrase on how many more or fewer customers a what-if option retains.
-
-    The phrase covers both the initial customers and the total gain in customers.
-    """
-    if (option := selection.named) is None:
-        return ""
-    kept, total = round(gaps[option.name][months]), card.get_effect(option, CUSTOMERS)
-    if not kept:
-        clause = _("“{option}” keeps about as many of them").format(option=option.name)
-    else:
-        clause = qualify(
-            (
-                _("“{option}” keeps {n} more of them") if kept > 0 else _("“{option}” loses {n} more of them")
-            ).format(option=option.name, n=f"{abs(kept):,}"),
-            is_significant=card.get_comparison(option, _RETAINED).real,
-        )
-    if not total.is_significant or total.rounded_change == kept:
-        return clause
+def _add_total(finding: str, card: Scorecard, option: OptionResult | None) -> str:
+    """Add an option's total gain in customers to a finding about the initial customers."""
+    if option is None:
+        return finding
+    kept, total = split_customers(card, option).get(KEPT), card.get_effect(option, CUSTOMERS)
+    if not total.is_significant or (kept is not None and total.rounded_change == kept.number):
+        return finding
     # The first page quotes the total, which would otherwise seem to contradict this number.
     return _("{effect} ({total} customers in all, counting newcomers)").format(
-        effect=clause, total=format_change(total)
+        effect=finding, total=format_change(total)
     )

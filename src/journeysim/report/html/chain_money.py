@@ -20,14 +20,13 @@ from journeysim.answer.wording.figures import (
 )
 from journeysim.language import _, translate_name
 from journeysim.report.figures.chain_content import judge_parts, name_part
+from journeysim.report.figures.findings import describe_no_difference, qualify
 from journeysim.report.html.chain_parts import (
     ChainContext,
     ChainPart,
     compose_sentence,
-    describe_no_difference,
     get_mean,
     label_months,
-    qualify,
 )
 from journeysim.report.html.page_charts import Bar, BarChart, Tone, lay_out_lines
 from journeysim.report.html.page_sections import add_unit

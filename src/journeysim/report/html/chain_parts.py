@@ -11,6 +11,7 @@ from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.metric_columns import add_full_stop, format_name_preview
 from journeysim.answer.short.answer import rank_rows
 from journeysim.language import _, translate_name
+from journeysim.report.figures.findings import join_clauses
 from journeysim.report.html.page_charts import BarChart, LineChart, Series
 from journeysim.utils.tones import SEVERAL_OPTION_COLOURS
 
@@ -139,17 +140,7 @@ def get_mean(option: OptionResult, metric: str) -> float:
 
 def compose_sentence(finding: str, effect: str = "") -> str:
     """Join two clauses into one sentence: a baseline result and the effect of a what-if option."""
-    return add_full_stop(_("; ").join(filter(None, (finding, effect))))
-
-
-def qualify(clause: str, *, is_significant: bool) -> str:
-    """Append "which may be random variation" to a finding that is not statistically significant."""
-    return clause if is_significant else _("{effect}, which may be random variation").format(effect=clause)
-
-
-def describe_no_difference(option: OptionResult) -> str:
-    """Return a phrase saying that a what-if option makes no clear difference."""
-    return _("“{option}” makes no clear difference").format(option=option.name)
+    return add_full_stop(join_clauses(finding, effect))
 
 
 def label_months(last: int) -> dict[int, str]:

@@ -94,7 +94,7 @@ def check_town(scenario: Scenario, option: str | None) -> str | None:
     name = option and choose_options(scenario, option, None)[0].name
     if name == scenario.baseline:
         hint = lazy_format("for example {}", others[0])
-        raise InputError.at("option", "the town needs an option besides the baseline", option, hint)
+        raise InputError.at("option", "the town needs an option besides the baseline", name, hint)
     return name
 
 
@@ -123,7 +123,7 @@ def read_town(given: Run, option: str | None) -> Town:
             _read_side(run, names[0], flows, replayed[names[0]]),
             _read_side(run, names[1], flows + gaps.astype(np.int64), replayed[names[1]]),
         ),
-        order=order_people(state.market, people, state.network.tie),
+        order=order_people(state.market, people, state.network.tie.astype(np.int64)),
         gains=(gains[KEPT], gains[WON]),
         is_clear=names[1] in read_row(card, MetricKey("all", "", CUSTOMERS)).clear,
         times=_choose_times(ranking, names),
