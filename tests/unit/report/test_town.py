@@ -70,9 +70,7 @@ def test_counts_are_the_answers_and_add_up(run, town):
     assert gains[KEPT].number < 0
     assert town.gaps[:, -1].tolist() == [-gains[KEPT].number, gains[WON].number]
     assert leave == round(600 * (1 - get_mean(run, "Today", "retained_fraction")))
-    retained = run.summary.filter(option="Today", scope="all", metric="retained", month=2)["mean"].item()
-    original = retained / get_mean(run, "Today", "retained_fraction")
-    assert join - leave == round(get_mean(run, "Today", "customers_end") - original)
+    assert 600 - leave + join == round(get_mean(run, "Today", "customers_end"))
     assert f"One off: {town.gaps[LEAVE, -1] - town.gaps[JOIN, -1]} fewer customers" in write_title(town)
     assert f"bad stories heard a year: {6 * get_mean(run, 'Today', 'told_bad'):,.0f} → " in describe_town(
         town

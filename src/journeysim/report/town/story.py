@@ -114,6 +114,8 @@ def read_town(given: Run, option: str | None) -> Town:
     gaps[:, -1] = -gains[KEPT].number, gains[WON].number
     flows = np.rint(before).astype(np.int64)
     flows[JOIN] = flows[LEAVE] + np.rint(before[JOIN] - before[LEAVE])
+    customers = read_row(card, MetricKey("all", "", CUSTOMERS))
+    flows[JOIN, -1] = max(0, flows[LEAVE, -1] + round(customers.reference) - _count_customers(run))
 
     replayed = replay_options(run, run._rules, choose_replication(run, names), names, "stories")
     state = replayed[names[0]].option_state
@@ -125,11 +127,18 @@ def read_town(given: Run, option: str | None) -> Town:
         ),
         order=order_people(state.market, people, state.network.tie.astype(np.int64)),
         gains=(gains[KEPT], gains[WON]),
-        is_clear=names[1] in read_row(card, MetricKey("all", "", CUSTOMERS)).clear,
+        is_clear=names[1] in customers.clear,
         times=_choose_times(ranking, names),
         ranking=ranking,
         is_renewed=run is not given,
     )
+
+
+def _count_customers(run: Run) -> int:
+    """Return the number of customers with which the scenario starts."""
+    market = run.scenario.baseline_option.market
+    assert market is not None
+    return sum(branch.customers for branch in market.banks[OURS].branches)
 
 
 def _read_flows(run: Run, option: str) -> FloatArray:
@@ -141,9 +150,7 @@ def _read_flows(run: Run, option: str) -> FloatArray:
     )
     original = retained[-1] / means.filter(metric=RETENTION, month=0)["mean"].item()
     # Replications start with slightly different numbers, but readers apply the retention to the scenario's.
-    market = run.scenario.baseline_option.market
-    assert market is not None
-    leavers = sum(branch.customers for branch in market.banks[OURS].branches) * (1 - retained / original)
+    leavers = _count_customers(run) * (1 - retained / original)
     return np.pad([leavers, leavers + customers - original], ((0, 0), (1, 0)))
 
 
