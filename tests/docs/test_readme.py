@@ -34,10 +34,12 @@ def test_readme_opens_with_the_parts_and_commands_and_pictures_its_example(name)
 @pytest.mark.parametrize("name", ["docs/how-to/animate.md", "docs/zh/overview.md"])
 def test_animation_is_small_and_moves(name):
     page = ROOT / name
-    (moving,) = re.findall(r"\]\((\S+\.gif)\)", page.read_text(encoding="utf-8"))
-    assert (page.parent / moving).stat().st_size < 1_500_000
-    with Image.open(page.parent / moving) as animation:
-        assert animation.n_frames > 50
+    films = re.findall(r"\]\((\S+\.gif)\)", page.read_text(encoding="utf-8"))
+    assert films
+    for moving in films:
+        assert (page.parent / moving).stat().st_size < 1_500_000
+        with Image.open(page.parent / moving) as animation:
+            assert animation.n_frames > 50
 
 
 @pytest.mark.slow
