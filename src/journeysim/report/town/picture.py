@@ -100,8 +100,8 @@ class Painter:
         self.still_tellings = self.layout.sample_tellings(_LISTENERS_IN_STILL)
 
     def _write(self, x: float, y: float, text: str, size: float, width: float, **style: Any) -> float:
-        style = {"ha": "left", "zorder": 2} | style
-        return self.board.write(x, y, text, size, width, **style)
+        usual: dict[str, Any] = {"ha": "left", "zorder": 2}
+        return self.board.write(x, y, text, size, width, **usual | style)
 
     def _mark(
         self,
