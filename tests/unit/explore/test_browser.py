@@ -360,7 +360,7 @@ def test_page_uses_the_words_and_outcomes_of_the_map(open_page, long_server):
     page = open_page(long_server.address)
     english = page.locator("body").inner_text()
     assert english.startswith("</script><b>The Northern")
-    assert "patients leave in a year" in english
+    assert "patients, including newcomers, leave in a year" in english
     assert "customers" not in english
     assert re.search(r"\d successes a day", english)
     page.get_by_role("button", name="中文").click()
