@@ -133,11 +133,6 @@ class RecordTable:
         return self.meaning.like if MEASURES[measure].is_stored else measure.replace(" ", "_")
 
     @property
-    def dimension_label(self) -> str:
-        """The name of the dimension in the current language, or nothing."""
-        return _(DIMENSIONS[self.reading.dimension].label) if self.reading.dimension else ""
-
-    @property
     def is_ordered(self) -> bool:
         """Whether the groups have a natural order."""
         return bool(self.reading.dimension) and DIMENSIONS[self.reading.dimension].is_ordered

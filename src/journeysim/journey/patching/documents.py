@@ -25,7 +25,7 @@ from journeysim.journey.schema.field_types import (
 )
 from journeysim.journey.schema.mends import suggest_path
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import ARRIVAL_RATE, is_time_range, translate_path
+from journeysim.journey.schema.other_forms import is_time_range, read_arrival_number, translate_path
 from journeysim.journey.schema.patches import (
     ADD_DURATION,
     REMOVE,
@@ -172,7 +172,7 @@ class _Patcher:
         """Let a change to ``per_day`` find the number in a text such as ``180 per day``."""
         text = self.implied.get(("arrivals",))
         if loc == DAILY_ARRIVALS and text and text.default == "even" and _parse_factor(value) is None:
-            self.data["arrivals"]["per_day"] = float(re.sub(ARRIVAL_RATE, r"\1\2", text.written))
+            self.data["arrivals"]["per_day"] = read_arrival_number(text.written)
 
     def _drop_other_arrival_key(self, loc: Loc) -> None:
         """Let ``per_day`` and ``per_hour`` replace each other."""

@@ -173,7 +173,7 @@ class FormTranslator(MapRewriter):
         """Turn rates into numbers, and time ranges into the times at which the rate changes."""
         value = self._get(*loc)
         if isinstance(value, str) and re.match(ARRIVAL_RATE, value) and not DAILY.search(value):
-            self._put(loc, float(re.sub(ARRIVAL_RATE, r"\1\2", value)))
+            self._put(loc, read_arrival_number(value))
         elif isinstance(value, dict):
             for key in value:
                 self._convert_rates((*loc, key), needs_unit=needs_unit)
@@ -229,6 +229,11 @@ def _compute_cv(mean: object, sd: object) -> float:
     if not 0.001 <= cv <= 10:
         raise make_value_error("sd must be from 0.001 to 10 times the mean", "for a fixed time, use constant")
     return cv
+
+
+def read_arrival_number(rate: str) -> float:
+    """Return the number of customers in an `ARRIVAL_RATE`, whatever its period."""
+    return float(re.sub(ARRIVAL_RATE, r"\1\2", rate))
 
 
 def is_time_range(key: str) -> bool:

@@ -28,7 +28,13 @@ from journeysim.journey.schema.demand import LatenessDistribution, PerDay
 from journeysim.journey.schema.distributions import FALLBACK_KEY, MAX_COMPONENTS, Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import ARRIVAL_RATE, DAILY, OWN_QUEUE, FormTranslator
+from journeysim.journey.schema.other_forms import (
+    ARRIVAL_RATE,
+    DAILY,
+    OWN_QUEUE,
+    FormTranslator,
+    read_arrival_number,
+)
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import LEAVE, RESEARCH_KEYS, RoutingRule, Touchpoint
 from journeysim.journey.yaml.keys import collect_keys
@@ -148,7 +154,7 @@ def _is_in_written_order(data: Any) -> bool:
 
 def _convert_rate(rate: str, hours: Any) -> float | dict[str, float] | None:
     """Return the arrivals per hour of an `ARRIVAL_RATE`."""
-    customers = float(re.sub(ARRIVAL_RATE, r"\1\2", rate))
+    customers = read_arrival_number(rate)
     return _spread_over_hours(customers, hours) if DAILY.search(rate) else customers
 
 

@@ -31,6 +31,7 @@ from journeysim.market.customers.state import OURS
 from journeysim.market.projection.replication import Projection
 from journeysim.report.drawing.changes import choose_options
 from journeysim.report.figures.town_layout import order_people
+from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.units import FloatArray, IntArray
 
@@ -138,7 +139,7 @@ def _count_customers(run: Run) -> int:
     """Return the number of customers with which the scenario starts."""
     market = run.scenario.baseline_option.market
     assert market is not None
-    return sum(branch.customers for branch in market.banks[OURS].branches)
+    return count_our_customers(market)
 
 
 def _read_flows(run: Run, option: str) -> FloatArray:
