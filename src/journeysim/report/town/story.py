@@ -90,7 +90,7 @@ def check_town(scenario: Scenario, option: str | None) -> str | None:
         hint = "add a market, such as market: {customers: 12000}"
         raise InputError.at(scenario.name, "the town needs a scenario with a market", hint=hint)
     if not others:
-        hint = "add one under options, such as options: {Today: {}, Busier: {set: {arrivals: +20%}}}"
+        hint = "add one under options, such as options: {Today: {}, Busier: {arrivals.volume_factor: 1.2}}"
         raise InputError.at(scenario.name, "the town needs an option besides the baseline", hint=hint)
     name = option and choose_options(scenario, option, None)[0].name
     if name == scenario.baseline:
