@@ -44,6 +44,15 @@ def test_no_link_needs_sphinx() -> None:
     ] == []
 
 
+def test_commands_to_paste_have_no_comments() -> None:
+    # The default shells of macOS and Windows would pass a comment to the command as arguments.
+    guides = [page for page in pages() if page.parent.name != "reference"]
+    text = "".join(page.read_text(encoding="utf-8") for page in guides)
+    scripts = "".join(re.findall(r"```sh.*?```", text, re.DOTALL))
+    assert "make run" in scripts
+    assert re.findall(r".* # .*", scripts) == []
+
+
 def test_contents_link_to_every_page() -> None:
     linked = {file for file, _ in list_links(DOCS / "index.md")}
     assert set(DOCS.rglob("*.md")) - linked == {DOCS / "index.md"}
