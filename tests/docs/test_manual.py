@@ -59,11 +59,20 @@ def test_contents_link_to_every_page() -> None:
 
 
 def test_every_guide_has_something_to_run_and_shows_a_result() -> None:
-    not_guides = {"install", "overview", "reading-results"}
+    not_guides = {"install", "overview", "reading-results", "model-limits"}
     chinese = [page for page in DOCS.glob("zh/*.md") if page.stem not in not_guides]
     for guide in [*DOCS.glob("how-to/*.md"), *chinese]:
         text = guide.read_text(encoding="utf-8")
         assert re.search(r"```(sh|python)\n.*(```text output|!\[)", text, re.DOTALL), guide.name
+
+
+def test_chinese_page_of_limits_has_the_same_figures_and_keys_in_every_row() -> None:
+    def list_facts(folder):
+        text = re.sub(r"\]\(.*?\)", "", read_prose(DOCS / folder / "model-limits.md"))
+        rows = [line for line in text.splitlines() if line.startswith("| ")]
+        return [sorted(re.findall(r"`.+?`|\d+(?:[.,]\d+)?%?", row)) for row in rows]
+
+    assert list_facts("zh") == list_facts("reference") != []
 
 
 def test_bibliography_has_every_cited_author_and_year() -> None:
