@@ -14,6 +14,7 @@ import numpy as np
 
 _P = ParamSpec("_P")
 _R = TypeVar("_R")
+_REPLICATION_CACHES: list[Any] = []
 
 
 class IdentityKey:
@@ -73,6 +74,18 @@ def cache_by_identity(
         return call
 
     return decorate
+
+
+def keep_for_one_replication(cached: Callable[_P, _R]) -> Callable[_P, _R]:
+    """Mark a cached function whose large entries `clear_replication_caches` drops."""
+    _REPLICATION_CACHES.append(cached)
+    return cached
+
+
+def clear_replication_caches() -> None:
+    """Drop the tables of durations, which a market's next replication replaces with its own sample."""
+    for cached in _REPLICATION_CACHES:
+        cached.cache_clear()
 
 
 def _list_arguments(bound: inspect.BoundArguments) -> tuple[Any, ...]:

@@ -35,7 +35,7 @@ from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.compiled import RULE_DRAWS_DTYPE, StructArray
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
-from journeysim.utils.identity_key import IdentityKey, cache_by_identity
+from journeysim.utils.identity_key import IdentityKey, cache_by_identity, keep_for_one_replication
 from journeysim.utils.units import (
     MAX_DURATION_TICKS,
     NEVER,
@@ -287,6 +287,7 @@ def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[Touchpoint
     return _compile_durations(plan.touchpoints, plan.touchpoint_plans)
 
 
+@keep_for_one_replication
 @cache_by_identity(maxsize=64)
 def _compile_durations(
     names: Sequence[str], points: Sequence[TouchpointPlan]
