@@ -71,7 +71,7 @@ def _day(
     free: dict[int, float] = {}
     busy: set[int] = set()
     queue: list[tuple[float, float]] = []
-    rows = []
+    rows: list[tuple[int | None, int | None, int | None, int | None, str | None]] = []
     wanted = 0
     while events:
         now, _, _, (what, number) = heapq.heappop(events)
