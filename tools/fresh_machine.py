@@ -51,7 +51,8 @@ CHECKS = {
     "the Python guide": """
         .venv/bin/python -m tests.support.docs.python_guide ~/examples/guide
         python3 -m venv ~/notebooks
-        ~/notebooks/bin/pip install --quiet --no-compile '.[notebooks]' lifelines
+        ~/notebooks/bin/pip install --quiet --no-compile '.[notebooks]'
+        ~/notebooks/bin/pip install --quiet --no-compile --only-binary pandas lifelines
         cd ~/examples/guide
         ~/notebooks/bin/python guide.py
     """,
