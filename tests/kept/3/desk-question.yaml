@@ -1,0 +1,3 @@
+scenario: What a wait does
+extends: desk.yaml
+ask: [satisfaction by wait]
