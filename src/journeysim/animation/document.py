@@ -64,10 +64,11 @@ class Animation:
 
     headline: str
     html: str = field(repr=False)
+    _input_files: frozenset[Path] = field(default=frozenset(), repr=False, compare=False)
 
     def save(self, file: str | Path) -> Path:
         """Write the page to an HTML file, and return its path."""
-        check_writable_file(Path(file))
+        check_writable_file(Path(file), self._input_files)
         write_atomically(Path(file), self.html.encode())
         return Path(file)
 
@@ -137,7 +138,7 @@ def animate(
             {"animation": data, "town": town, "language": str(get_language())},
             [get_language()],
         )
-    return Animation(data["headline"], html)
+    return Animation(data["headline"], html, run.scenario.input_files)
 
 
 def _film_same_run(run: Run, option: str) -> dict[str, Any] | None:

@@ -29,7 +29,8 @@ from journeysim.answer.tables.by_name import (
     check_table_name,
     refuse_table,
 )
-from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.answer.traces import scan_replayed_table
+from journeysim.answer.variant_comparison import VariantComparison, list_input_files
 from journeysim.branch.visits_table import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
 from journeysim.journey.schema.model import Journey
@@ -51,7 +52,9 @@ from journeysim.roster.tables import build_roster_table
 from journeysim.scenario.measures import RecordQuestion
 from journeysim.scenario.scenario import Option
 from journeysim.tables.csv_files import write_csv
+from journeysim.tables.parquet_files import KeepPart, keep_parts_beside, stream_parquet
 from journeysim.utils.files import make_folder, replace_atomically
+from journeysim.utils.overwriting import check_output
 
 EXPORTS_FOLDER = "exports"
 """Default folder for exports, inside the run's folder."""
@@ -125,13 +128,15 @@ def export(
     usual = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
     name = usual if table is None else table
     file = _choose_export_path(run, to, path, name)
+    check_output(file, list_input_files(run))
     if to in ("csv", "parquet"):
         # Stream the table, so that it can be larger than the available memory.
-        if isinstance(run, VariantComparison):
-            frame = stack_variants(run, name, option, replication)
-        else:
-            frame = select_export_table(run, name, option, replication)
-        return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
+        with keep_parts_beside(file) as keep:
+            if isinstance(run, VariantComparison):
+                frame = stack_variants(run, name, option, replication, keep)
+            else:
+                frame = select_export_table(run, name, option, replication, keep)
+            return _export_csv(file, frame, excel) if to == "csv" else _export_parquet(file, frame)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
         problem = lazy_format("the {} format can hold only one variant", to)
@@ -218,6 +223,12 @@ def _export_csv(file: Path, frame: pl.LazyFrame, excel: bool) -> Path:
     return file
 
 
+def _export_parquet(file: Path, frame: pl.LazyFrame) -> Path:
+    make_folder(file.parent)
+    stream_parquet(file, frame)
+    return file
+
+
 def describe_excel_row_limit(path: Path) -> str:
     """Return a warning if a CSV file has more rows than Excel can open, otherwise an empty string."""
     with path.open("rb") as stream:
@@ -248,7 +259,7 @@ def _get_excel_csv_options() -> dict[str, Any]:
 
 
 def stack_variants(
-    comparison: VariantComparison, name: str, option: str | None, replication: int | None = None
+    comparison: VariantComparison, name: str, option: str | None, replication: int | None = None, keep: KeepPart | None = None
 ) -> pl.LazyFrame:
     """Return one table for export that combines the results of several versions of the model.
 
@@ -257,7 +268,7 @@ def stack_variants(
     if name == VARIANTS_TABLE and replication is None:
         return _keep_option(comparison.table.lazy(), next(iter(comparison.runs.values())), option)
     tables = [
-        select_export_table(run, name, option, replication).select(pl.lit(variant).alias("variant"), pl.all())
+        select_export_table(run, name, option, replication, keep).select(pl.lit(variant).alias("variant"), pl.all())
         for variant, run in comparison.runs.items()
     ]
     # The categories of a column, such as the names of touchpoints, can differ between variants.
@@ -265,9 +276,12 @@ def stack_variants(
 
 
 def select_export_table(
-    run: Run, name: str, option: str | None = None, replication: int | None = None
+    run: Run, name: str, option: str | None = None, replication: int | None = None, keep: KeepPart | None = None
 ) -> pl.LazyFrame:
-    """Return one of a run's `TABLES`, or the table behind a question; see `export`."""
+    """Return one of a run's `TABLES`, or the table behind a question; see `export`.
+
+    With ``keep``, a replayed table is handed to it in parts, instead of staying in the run's memory.
+    """
     try:
         name = check_table_name(name)
     except InputError as unknown:
@@ -278,7 +292,7 @@ def select_export_table(
         return _keep_option(_tabulate_question(run, question).lazy(), run, option)
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
-    return _keep_option(_select_all_options(run, name, replication), run, option)
+    return _keep_option(_select_all_options(run, name, replication, keep), run, option)
 
 
 def _tabulate_question(run: Run, question: RecordQuestion | list[Row]) -> pl.DataFrame:
@@ -298,7 +312,7 @@ def _keep_option(table: pl.LazyFrame, run: Run, option: str | None) -> pl.LazyFr
     return table.filter(option=find_option(run, option).name)
 
 
-def _select_all_options(run: Run, name: str, replication: int | None) -> pl.LazyFrame:
+def _select_all_options(run: Run, name: str, replication: int | None, keep: KeepPart | None) -> pl.LazyFrame:
     if name in (STEPS_TABLE, "visits"):
         steps = scan_steps(run)
         return steps if name == STEPS_TABLE else run.visits.lazy()
@@ -308,6 +322,8 @@ def _select_all_options(run: Run, name: str, replication: int | None) -> pl.Lazy
         if frame.is_empty() and name not in ("differences", "contrasts", "months"):
             raise refuse_table([run], name)
         return add_metric_names(frame).lazy()
+    if name in REPLAYED_TABLES and keep and replication is None:
+        return scan_replayed_table(run, run._rules, name, keep)
     source = run if replication is None else run.trace(check_replication(run, replication))
     records: pl.DataFrame = getattr(source, name.replace("-", "_"))
     return records.lazy()

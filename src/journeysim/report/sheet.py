@@ -39,6 +39,7 @@ from journeysim.report.run_inputs import select_table
 from journeysim.report.style import COLOURS, OwnFigure, quiet_style, use_own_style
 from journeysim.tables.rows import to_polars
 from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.overwriting import check_output
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
 from journeysim.utils.units import FloatArray
@@ -121,6 +122,7 @@ def save_figure(figure: Figure, path: Path, *further_pages: Figure) -> None:
         If the file cannot be written.
     """
     kind = get_image_format(path)
+    check_output(path)
     buffer = io.BytesIO()
     # Matplotlib chooses fonts and the SVG text format when saving, not when drawing.
     with use_own_style():

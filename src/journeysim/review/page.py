@@ -11,6 +11,7 @@ from journeysim.language import _, get_language
 from journeysim.pages.templates import load_template
 from journeysim.review.bank_month import EffectSummary, load_month_summary
 from journeysim.utils.files import write_atomically
+from journeysim.utils.overwriting import check_output
 
 _MIN_EFFECTS_FOR_TABLE = 2
 """Minimum number of effects for a table. A single effect is described only in a sentence."""
@@ -51,6 +52,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
         effects_head=(_("Change"), _("predicted"), _("observed"), _("likely range"), ""),
         chart_width=_CHART_WIDTH,
     )
+    check_output(path)
     write_atomically(path, f"{page}\n".encode(errors="replace"))
     return path
 

@@ -28,6 +28,7 @@ from journeysim.journey.yaml.editor import (
 from journeysim.journey.yaml.reader import read_document
 from journeysim.journey.yaml.spelling import choose_like, respell_text
 from journeysim.utils.files import to_yaml, write_atomically
+from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import WEEKDAYS, format_time
 
 
@@ -98,6 +99,7 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     changed. If the map cannot be edited in place, it is left unchanged and the whole map is written, without
     comments, to a new file in the same folder.
     """
+    check_edit(path)
     raw = path.read_bytes().decode("utf-8-sig")
     document = read_document(path)
     data = document.data

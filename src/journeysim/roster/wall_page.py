@@ -15,6 +15,7 @@ from xlsxwriter import Workbook
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
 from journeysim.journey.calendar.public_holidays import get_holiday_name
 from journeysim.journey.checks.duties import describe_violations, find_roster_violations
+from journeysim.journey.data_files import list_map_files
 from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     Language,
@@ -29,6 +30,7 @@ from journeysim.roster.summary import list_roster_warnings
 from journeysim.roster.week import RosteredPerson, RosterWeek, build_roster_week, format_roster_day
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.files import write_atomically
+from journeysim.utils.overwriting import check_output
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.units import MINUTES_PER_DAY
 
@@ -90,6 +92,7 @@ def write_weekly_roster(
         If the file cannot be written.
     """
     path = Path(path)
+    check_output(path, list_map_files(journey))
     with use_language(journey.spoken(language)):
         week = build_roster_week(journey, day)
         if path.suffix == ".xlsx":

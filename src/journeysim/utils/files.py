@@ -8,7 +8,7 @@ import json
 import os
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
@@ -18,6 +18,7 @@ import yaml
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.language import describe_os_error, lazy_format
 from journeysim.utils.deferred import pl
+from journeysim.utils.overwriting import check_edit, check_output
 
 _IS_WINDOWS = os.name == "nt"
 """On Windows, a file that is open in another program cannot be replaced or deleted."""
@@ -150,8 +151,20 @@ def make_folder(path: Path) -> None:
         raise make_write_error(path, error) from error
 
 
-def check_writable_file(path: Path) -> None:
-    """Check that an output file can be written, before starting the work that produces it.
+def check_writable_file(path: Path, inputs: Iterable[Path] = (), *, is_yaml: bool = False) -> None:
+    """Raise `InputError` unless an output can be written without loss; see `check_output`."""
+    _check_location(path)
+    check_output(path, inputs, is_yaml=is_yaml)
+
+
+def check_editable_file(path: Path, inputs: Iterable[Path] = ()) -> None:
+    """Raise `InputError` unless a file that a job is meant to edit can be written; see `check_edit`."""
+    _check_location(path)
+    check_edit(path, inputs)
+
+
+def _check_location(path: Path) -> None:
+    """Check that a file can be written, before starting the work that produces it.
 
     Raises
     ------

@@ -34,6 +34,7 @@ from journeysim.scenario.scenario_loader import what_if
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
 from journeysim.utils.files import to_yaml, write_atomically
+from journeysim.utils.overwriting import check_edit
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit
@@ -65,6 +66,7 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     InputError
         The existing file is not a behaviour, or its layout cannot be edited. The file is left unchanged.
     """
+    check_edit(path)
     text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
     try:
         # Edit under the current names, and then restore the file's own spelling.

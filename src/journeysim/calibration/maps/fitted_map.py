@@ -44,6 +44,7 @@ from journeysim.journey.yaml.spelling import choose_like
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables.csv_files import write_csv
 from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import FloatArray, format_time
 
 T = TypeVar("T")
@@ -84,6 +85,7 @@ def write_map(
     -------
     ``path``.
     """
+    check_edit(path, map(Path, sources))
     with use_language(language):
         folder, stem = path.parent, stem or path.stem
         make_folder((folder / stem).parent)
@@ -113,6 +115,7 @@ def write_trust(path: Path, trust: Trust) -> None:
     InputError
         The map's sections do not each start on their own line.
     """
+    check_edit(path)
     text = path.read_bytes().decode("utf-8-sig")
     key = choose_like(parse_leniently(text, str(path))[0])(
         ("validation_status",), look_up_key("Journey", "validation_status")

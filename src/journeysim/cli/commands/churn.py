@@ -94,9 +94,9 @@ def fit_churn(
     """Estimate churn from a bank's own tables of customers."""
     from journeysim import calibration
     from journeysim.market.parameters.presets import DEFAULT_PRESET
-    from journeysim.utils.files import check_writable_file
+    from journeysim.utils.files import check_editable_file, check_writable_file
 
-    check_writable_file(output)
+    check_editable_file(output, filter(None, [*customers, *(tickets or ()), map_]))
     if output.suffix not in (".yaml", ".yml"):
         raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
     if figure is not None:

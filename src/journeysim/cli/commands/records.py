@@ -27,7 +27,7 @@ from journeysim.cli.commands.runs import (
     write_month_report,
 )
 from journeysim.cli.guard import (
-    check_not_example,
+    check_own_map,
     choose_error_language,
     choose_language,
     guess_language,
@@ -158,11 +158,11 @@ def fit(
     from journeysim.calibration import maps_from_log, parse_date_argument
     from journeysim.calibration.texts.fit import format_fit
     from journeysim.cli.terminal import print_notes, show_stages
-    from journeysim.utils.files import check_writable_file
+    from journeysim.utils.files import check_editable_file
 
     if not logs and not customers:
         raise InputError.at(lazy_format("LOG"), "a log file or --customers FILE is required")
-    check_writable_file(out)
+    check_editable_file(out, filter(None, [*(logs or ()), *(customers or ()), roster]))
     if customers:
         # The options that both kinds of record have belong to the logs, if there are any.
         shared: dict[str, Any] = {} if logs else {"column": column, "until": until, "date_order": date_order}
@@ -318,7 +318,7 @@ def backtest(
     check_writable_folder(folder)
     make_folder(folder)
     if write:
-        check_not_example(journey)
+        check_own_map(journey)
     branch = load_journey(journey)
     with use_language(choose_language(branch, lang)), progress_bar(branch.name) as watchers:
         predict = partial(

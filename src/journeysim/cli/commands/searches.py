@@ -31,7 +31,7 @@ from journeysim.cli.commands.runs import (
     make_replications_option,
 )
 from journeysim.cli.guard import (
-    check_not_example,
+    check_own_map,
     choose_language,
     print_json,
     print_result,
@@ -498,7 +498,7 @@ def roster(
     removed = {"group": group, "slot": slot, "shift-hours": shift_hours}
     targets = parse_all(parse_target, target or (), _check_removed_options(removed))
     if write:
-        check_not_example(scenario)
+        check_own_map(scenario)
     rule = _build_shift_rule(
         shifts, break_, _parse_headcounts("--min-staff", least), _parse_headcounts("--max-staff", most)
     )

@@ -26,7 +26,7 @@ from journeysim.answer.tables.summaries import (
     build_options_table,
     drop_repeated_notes,
 )
-from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.answer.variant_comparison import VariantComparison, list_input_files
 from journeysim.language import (
     Language,
     _,
@@ -54,6 +54,7 @@ from journeysim.report.html.page_sections import (
 from journeysim.report.html.variant_report import render_variant_page
 from journeysim.running.outcome import get_run_header
 from journeysim.utils.files import to_yaml, write_atomically
+from journeysim.utils.overwriting import check_output
 from journeysim.utils.tones import SEVERAL_OPTION_COLOURS
 
 MIN_OPTIONS_FOR_OVERVIEW = 6
@@ -152,10 +153,13 @@ def write_report(run: Run | VariantComparison, path: str | Path, language: Langu
 
     Raises
     ------
+    InputError
+        If the file is an input of the run, a part of a saved run or a YAML file.
     StoppedEarly
         If the file cannot be written.
     """
     path = Path(path)
+    check_output(path, list_input_files(run))
     # A name can contain a lone surrogate, which UTF-8 cannot encode.
     write_atomically(path, report_html(run, language).encode("utf-8", errors="replace"))
     return path
