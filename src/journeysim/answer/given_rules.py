@@ -10,6 +10,7 @@ from journeysim.branch.engines.custom_rules import OwnRules, check_custom_rules
 from journeysim.errors import InputError, JourneySimError, Problem, suggest_name
 from journeysim.language import lazy_format
 from journeysim.market.word_of_mouth import has_market_rule
+from journeysim.scenario.custom_code import freeze_rules
 from journeysim.scenario.effects import allow_custom_spread
 from journeysim.scenario.scenario import Scenario, list_journeys
 from journeysim.scenario.variants import attach_variants
@@ -43,21 +44,21 @@ def assign_rules(
         The rules are given by name, and no variant has one of the names.
     """
     if not isinstance(rules, Mapping):
-        return dict.fromkeys(variants, attach_processes(rules, processes))
+        return dict.fromkeys(variants, get_single_rules(rules, processes))
     if not variants:
         raise _refuse_names(rules)
     for name in rules:
         if name not in variants:
             hint = suggest_name(str(name), variants)
             raise InputError.at("rules", "no variant has this name", str(name), hint)
-    return {name: attach_processes(rules.get(name), processes) for name in variants}
+    return {name: get_single_rules(rules.get(name), processes) for name in variants}
 
 
 def get_single_rules(rules: GivenRules, processes: Processes | None = None) -> OwnRules | None:
-    """Return the rules of a run without variants, with the processes attached."""
+    """Return the rules of a run without variants, frozen with the processes attached."""
     if isinstance(rules, Mapping):
         raise _refuse_names(rules)
-    return attach_processes(rules, processes)
+    return freeze_rules(attach_processes(rules, processes))
 
 
 def _refuse_names(rules: Mapping[str, object]) -> InputError:

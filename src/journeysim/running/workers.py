@@ -25,6 +25,8 @@ from typing import IO, Any, ParamSpec, TypeVar
 
 import cloudpickle
 
+from journeysim.utils.code_pickling import pickle_copy
+
 P = ParamSpec("P")
 T = TypeVar("T")
 
@@ -221,7 +223,7 @@ def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> 
             response = cloudpickle.dumps((function(*args, **kwargs), None))
         except Exception as error:  # noqa: BLE001 -- re-raised by Future.result
             error.add_note(f"In a worker process:\n{traceback.format_exc()}")
-            response = cloudpickle.dumps((None, error))
+            response = pickle_copy((None, error))
         _send(responses, response)
 
 

@@ -1,32 +1,46 @@
-"""What a scenario and a saved run know of custom rules and processes: their names and their source code."""
+"""What a scenario and a saved run know of custom rules and processes: their names and a snapshot."""
 
 from __future__ import annotations
 
 import contextlib
-import inspect
 import json
-import textwrap
+import pickle
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import copy
+from dataclasses import dataclass, replace
+from importlib.util import MAGIC_NUMBER
 
 from journeysim.branch.engines.custom_processes import (
     Processes,
     UserProcess,
-    format_processes_source,
+    attach_processes,
     get_processes,
     name_process,
+    unwrap_process,
 )
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.errors import InputError, JourneySimError
+from journeysim.errors import InputError
 from journeysim.scenario.effects import describe_inert_option
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.code_inventory import CodeInventory
+from journeysim.utils.code_pickling import pickle_copy
 
 ProcessNames = Sequence[str] | Mapping[str, Sequence[str]]
 """The names of the processes of all options, or of each option by name."""
 _NAMES_PREFIX = "# Processes: "
 """The start of the first line of a saved run's custom code, which lists its `ProcessNames` as JSON."""
+_SNAPSHOT_ATTRIBUTE = "_attached_snapshot"
+
+
+@dataclass(frozen=True)
+class _Snapshot:
+    """Custom rules and their processes, with all that they use, as they were at one moment."""
+
+    source: str  # what identifies them in a saved run
+    pickled: bytes | None  # None if they cannot be copied
+    bytecode_version: bytes  # a pickled run may be loaded by another version of Python
 
 
 def name_processes(processes: Processes) -> ProcessNames:
@@ -73,30 +87,55 @@ def refuse_processes(scenario: Scenario) -> None:
         raise InputError.at(scenario.name, problem, hint="compare the alternatives with journeysim.run")
 
 
-def format_rules_source(rules: OwnRules) -> str:
-    """Return the source code and attribute values of custom rules, and of their processes.
+def freeze_rules(rules: OwnRules | None) -> OwnRules | None:
+    """Return rules that are simulated, replayed and saved as they are now, whatever changes later."""
+    if rules is None:
+        return None
+    frozen = copy(rules)
+    vars(frozen)[_SNAPSHOT_ATTRIBUTE] = _take_snapshot(rules)
+    return frozen
 
-    Raises
-    ------
-    JourneySimError
-        If the source is not available, as for a class that was typed at a prompt.
-    """
-    attached, heading, processes = get_processes(rules), "", ""
-    if attached.given:
-        heading = f"{_NAMES_PREFIX}{json.dumps(name_processes(attached.given), ensure_ascii=False)}\n"
-        processes = format_processes_source(attached.list_all())
-        if type(rules) is OwnRules:
-            return heading + processes
+
+def _take_snapshot(rules: OwnRules) -> _Snapshot:
+    """Identify and copy rules, unless they are frozen and so have their snapshot."""
+    if isinstance(snapshot := vars(rules).get(_SNAPSHOT_ATTRIBUTE), _Snapshot):
+        return snapshot
+    processes = get_processes(rules)
+    roots = (*type(rules).__mro__, *map(unwrap_process, processes.list_all()))
+    inventory = CodeInventory({each.__module__ for each in roots})
+    source = "# The analyst's own code, with the values that it uses.\n"
+    source += inventory.describe(
+        {"rules": rules} | {f"rules.{name}": each for name, each in vars(rules).items()}
+    )
+    if processes.given:
+        source = f"{_NAMES_PREFIX}{json.dumps(name_processes(processes.given), ensure_ascii=False)}\n{source}"
+    return _Snapshot(source, _try_pickling(rules, inventory) if inventory.is_complete else None, MAGIC_NUMBER)
+
+
+def _try_pickling(rules: OwnRules, inventory: CodeInventory) -> bytes | None:
+    homes = {str(each.__module__) for each in inventory.definitions}
     try:
-        source = inspect.getsource(type(rules))
-    except (OSError, TypeError):
-        raise JourneySimError(
-            "rules: saving a run requires a class whose source code is available, "
-            f"found {type(rules).__qualname__}, hint: define the class in a file, or omit out="
-        ) from None
-    values = {name: repr(value) for name, value in sorted(vars(rules).items()) if value is not attached}
-    heading += f"# Rules of the analyst's own, with {values or 'no values'}.\n"
-    return heading + textwrap.dedent(source) + processes
+        pickled = pickle_copy(rules, {*filter(inventory.is_own, homes)}, inventory.modules)
+        pickle.loads(pickled)  # noqa: S301 -- some objects fail only when they are loaded
+    except Exception:  # noqa: BLE001 -- the user's objects can raise anything
+        return None
+    return pickled
+
+
+def pickle_rules(rules: OwnRules) -> bytes | None:
+    """Return a pickle of rules with all that they use, or None if they work only in this process."""
+    snapshot = _take_snapshot(rules)
+    return snapshot.pickled if snapshot.bytecode_version == MAGIC_NUMBER else None
+
+
+def format_rules_source(rules: OwnRules) -> str:
+    """Return the source code of custom rules and their processes, with all that they use."""
+    return _take_snapshot(rules).source
+
+
+def format_processes_source(processes: Sequence[UserProcess]) -> str:
+    """Return `format_rules_source` for processes alone."""
+    return format_rules_source(attach_processes(None, processes) or OwnRules())
 
 
 def list_rule_files(rules: OwnRules | None) -> dict[str, bytes]:

@@ -79,9 +79,10 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "branch.demand.paths": "compute_queueing_share",
         "branch.demand.unstaffed": "has_unstaffed_touchpoints",
         "branch.engines.custom_processes": (
-            "Processes UserProcess attach_processes check_processes format_processes_source get_processes "
+            "Processes UserProcess attach_processes check_processes get_processes "
             "name_process select_processes unwrap_process"
         ),
+        "scenario.custom_code": "format_processes_source",
         "branch.engines.custom_rules": "CompletedStep OwnRules VisitSoFar check_custom_rules",
         "branch.engines.simpy_engine.user_processes": "BranchHandle Record",
         "branch.engines.steps": (

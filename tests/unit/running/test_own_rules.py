@@ -69,10 +69,10 @@ def test_invalid_rule_result_raises_an_error(scenario) -> None:
         journeysim.run(scenario, replications=1, jobs=1, rules=Lost())
 
 
-def test_rules_without_source_code_cannot_be_saved(scenario, tmp_path) -> None:
+def test_rules_without_source_code_can_be_saved(scenario, tmp_path) -> None:
     typed = type("Typed", (OwnRules,), {"__module__": "nowhere"})
-    with pytest.raises(JourneySimError, match="source code is available"):
-        journeysim.run(scenario, replications=1, jobs=1, rules=typed(), out=tmp_path)
+    saved = journeysim.run(scenario, replications=1, jobs=1, rules=typed(), out=tmp_path)
+    assert journeysim.open_run(saved.folder).has_own_rules
 
 
 class Misspelt(Patient):

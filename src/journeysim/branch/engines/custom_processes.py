@@ -1,4 +1,4 @@
-"""Users' SimPy processes on their way through a run: their checks, their names and their saved source.
+"""Users' SimPy processes on their way through a run: their checks and their names.
 
 Processes are attached to the run's `OwnRules`, so they go wherever custom rules go: to worker processes, into
 a market and into the id of a saved run. ``simpy_engine/user_processes`` runs them.
@@ -6,22 +6,17 @@ a market and into the id of a saved run. ``simpy_engine/user_processes`` runs th
 
 from __future__ import annotations
 
-import dis
-import hashlib
 import inspect
-import textwrap
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass, replace
 from functools import partial
 from numbers import Real
-from types import CodeType, FunctionType, MethodType, ModuleType
+from types import FunctionType, MethodType
 from typing import Any
 
-import cloudpickle
-
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.errors import JourneySimError, Problem, preview_value, suggest_name
+from journeysim.errors import Problem, preview_value, suggest_name
 from journeysim.language import gettext_noop, lazy_format
 
 UserProcess = Callable[[Any, Any], Any]
@@ -121,58 +116,3 @@ def _find_settings(process: Any) -> dict[str, Any]:
     if isinstance(process, FunctionType):
         return dict(inspect.getclosurevars(process).nonlocals)
     return dict(getattr(getattr(process, "__self__", process), "__dict__", {}))
-
-
-def format_processes_source(processes: Sequence[UserProcess]) -> str:
-    """Return the source of processes and of their helper functions, with the values that they use.
-
-    Changing a constant in a notebook therefore changes the run id.
-
-    Raises
-    ------
-    JourneySimError
-        if the source is not available, as for a function that was typed at a prompt.
-    """
-    parts, todo = [], list(processes)
-    for process in todo:  # helpers are appended on the way
-        code = unwrap_process(process)
-        try:
-            source = textwrap.dedent(inspect.getsource(code))
-        except (OSError, TypeError):
-            problem = "saving a run requires functions whose source code is available"
-            hint = "define the function in a file or a notebook, or omit out="
-            raise JourneySimError(str(Problem("", 0, 0, "processes", problem, code.__name__, hint))) from None
-        values: dict[str, object] = {}
-        for name, value in (_find_globals(code) | _find_settings(process)).items():
-            if (
-                isinstance(value, FunctionType | partial)
-                and unwrap_process(value).__module__ == code.__module__
-            ):
-                todo += [value] * (value not in todo)
-                values[name] = name_process(value)
-            elif not isinstance(value, ModuleType | type):
-                values[name] = _fingerprint(value)
-        called = getattr(process, "__name__", code.__name__)
-        parts.append(f"\n\n# {called}, with {values or 'no values'}.\n{source}")
-    return "".join(parts)
-
-
-def _find_globals(code: FunctionType | type) -> dict[str, Any]:
-    """Return the default arguments and global variables that a function, or a class's methods, refer to."""
-    if isinstance(code, type):
-        methods = [each for each in vars(code).values() if isinstance(each, FunctionType)]
-        return {name: value for method in methods for name, value in _find_globals(method).items()}
-    bodies = [code.__code__]
-    for body in bodies:
-        bodies += [each for each in body.co_consts if isinstance(each, CodeType)]
-    parameters = inspect.signature(code).parameters.values()
-    names = [each.argval for body in bodies for each in dis.Bytecode(body) if each.opname == "LOAD_GLOBAL"]
-    values = {name: code.__globals__[name] for name in names if name in code.__globals__}
-    return values | {each.name: each.default for each in parameters if each.default is not each.empty}
-
-
-def _fingerprint(value: object) -> object:
-    """Return a number or a text as it is, and a hash of anything else, whose ``repr`` may be incomplete."""
-    if isinstance(value, Real | str | None):
-        return value
-    return f"{type(value).__name__} {hashlib.sha256(cloudpickle.dumps(value)).hexdigest()[:16]}"
