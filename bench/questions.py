@@ -14,6 +14,32 @@ MAX_FIRST_RATIO, MAX_REPEATED_RATIO = 2.0, 0.5
 _SCENARIO = "advisers-help"
 _QUESTION = "leaving by wait"
 """The dearest kind of question, which also computes the rest of the curve by wait."""
+MAX_SMALL_BRANCH_RATIO = 3.0
+"""The same limit for a first question to a small branch, where the tables cost more than the simulation."""
+_ASK_SMALL_BRANCH = """
+import time, journeysim
+
+journey = {
+    "journey": "Small",
+    "hours": {"mon-fri": "09:00-17:00"},
+    "arrivals": "20 per hour",
+    "segments": {
+        "regular": {"share": 0.7, "patience": "15 min"},
+        "senior": {"share": 0.3, "patience": "25 min"},
+    },
+    "staff": {"tellers": 2},
+    "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min"}},
+}
+
+def measure(**ask):
+    began, scenario = time.process_time(), {"scenario": "Small", "journey": journey, "days": 5, **ask}
+    journeysim.run(scenario, replications=200, jobs=1, steps=False, reuse=False, progress=False)
+    return time.process_time() - began
+
+plain, asked = map(min, zip(*((measure(), measure(ask=["satisfaction by wait"])) for _ in range(3))))
+print((asked - plain) / plain)
+"""
+"""A script that prints that ratio. It leaves out Python's start, which would hide the question's cost."""
 
 
 @dataclass(frozen=True)
@@ -24,6 +50,7 @@ class QuestionCost:
     first_cpu_s: float  # with a replay
     repeated_cpu_s: float  # from the cached records, which is how any later question is answered
     cached_mb: float
+    small_branch_ratio: float = 0.0  # 0 in results that were recorded without it
 
     def describe(self) -> str:
         """Return the figures and their limits as one line."""
@@ -31,13 +58,15 @@ class QuestionCost:
             f'{_SCENARIO} takes {self.run_cpu_s:.1f} CPU seconds; "{_QUESTION}" takes '
             f"{self.first_cpu_s / self.run_cpu_s:.2f} times that at first (at most {MAX_FIRST_RATIO}), "
             f"{self.repeated_cpu_s / self.run_cpu_s:.2f} when repeated (at most {MAX_REPEATED_RATIO}), "
-            f"and caches {self.cached_mb:.0f} MB"
+            f"and caches {self.cached_mb:.0f} MB; a question to a small branch takes "
+            f"{self.small_branch_ratio:.2f} times its run (at most {MAX_SMALL_BRANCH_RATIO})"
         )
 
     def find_failures(self) -> list[str]:
         """Return the description if a limit is exceeded."""
         allowed_s = max(self.first_cpu_s / MAX_FIRST_RATIO, self.repeated_cpu_s / MAX_REPEATED_RATIO)
-        return [self.describe()] if allowed_s > self.run_cpu_s else []
+        is_slow = allowed_s > self.run_cpu_s or self.small_branch_ratio > MAX_SMALL_BRANCH_RATIO
+        return [self.describe()] if is_slow else []
 
 
 def measure_questions() -> QuestionCost:
@@ -53,7 +82,13 @@ def measure_questions() -> QuestionCost:
         asked = [
             run_python([*command, str(saved), "--ask", _QUESTION], folder=folder).cpu_s for _ in range(2)
         ]
-        return QuestionCost(*(round(each, 1) for each in (run_cpu_s, *asked, measure_cache_mb() - before_mb)))
+        figures = run_cpu_s, *asked, measure_cache_mb() - before_mb
+    return QuestionCost(*(round(each, 1) for each in (*figures, measure_small_branch())))
+
+
+def measure_small_branch() -> float:
+    """Return the CPU time that a question adds to the run of a small branch, relative to that run."""
+    return float(run_python(["-c", _ASK_SMALL_BRANCH]).output)
 
 
 def main() -> int:

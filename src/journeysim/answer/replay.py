@@ -51,8 +51,8 @@ def warn_of_new_simulation(run: RunData) -> None:
 
 def replay_tasks(
     run: RunData, rules: OwnRules | None, tasks: SerialisedTasks, replications: Iterable[int]
-) -> Iterator[tuple[int, OptionReplication]]:
-    """Simulate replications of a run again, and yield each option's result with the replication's number.
+) -> Iterator[tuple[int, list[OptionReplication]]]:
+    """Simulate replications of a run again, and yield the number of each with the options' results.
 
     Raises
     ------
@@ -64,7 +64,7 @@ def replay_tasks(
     for replication in replications:
         results = [each for task in tasks for each in deserialise_task(task).replay(replication)]
         check_replay(run, rules, replication, {result.option: result.metrics for result in results})
-        yield from ((replication, result) for result in results)
+        yield replication, results
 
 
 def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
@@ -81,7 +81,8 @@ def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
 
 def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics: MetricsByOption) -> None:
     """Raise `InputError` if the replay of a replication disagrees with a run of this version."""
-    if not (is_of_earlier_version(run) or reproduces(run, replication, metrics)):
+    replayed = pl.concat(tabulate_metrics(option, replication, each) for option, each in metrics.items())
+    if not (is_of_earlier_version(run) or reproduces(run, replayed)):
         raise refuse_replay(run, rules)
 
 
@@ -106,15 +107,21 @@ def locate_run(run: RunData) -> str:
     return run.scenario.name if run.folder is None else str(run.folder)
 
 
-def reproduces(run: RunData, replication: int, metrics: MetricsByOption) -> bool:
-    """Return whether the metrics of a replayed replication are those that the run has stored."""
-    columns = ["option", "replication", *Metric._fields]
-    rows = [(option, replication, *metric) for option, each in metrics.items() for metric in each]
-    replayed = pl.DataFrame(rows, {name: METRICS_SCHEMA[name] for name in columns}, orient="row")
-    replayed = replayed.select(*METRICS_SCHEMA).with_columns(pl.col("value").fill_nan(None))
+def tabulate_metrics(option: str, replication: int, metrics: Iterable[Metric]) -> pl.DataFrame:
+    """Return the metrics of one simulation with the columns of a run's."""
+    columns = dict(zip(Metric._fields, zip(*metrics, strict=True), strict=True))
+    count = len(columns["value"])
+    labels = {"option": (option,) * count, "replication": (replication,) * count}
+    return pl.DataFrame(labels | columns, METRICS_SCHEMA)
+
+
+def reproduces(run: RunData, replayed: pl.DataFrame) -> bool:
+    """Return whether the metrics of some replayed replications are those that the run has stored."""
+    replayed, numbers = replayed.with_columns(pl.col("value").fill_nan(None)), replayed["replication"]
+    saved = run.metrics.filter(pl.col("replication").is_between(numbers.min(), numbers.max()))
     # The run may be the adjusted copy that `Run.on_equal_terms` returns.
-    return _agree(run.metrics, replayed) or _agree(
-        run.metrics, make_metrics_comparable(replayed.filter(pl.col("month") >= 0), run.scenario)
+    return _agree(saved, replayed) or _agree(
+        saved, make_metrics_comparable(replayed.filter(pl.col("month") >= 0), run.scenario)
     )
 
 

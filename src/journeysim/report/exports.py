@@ -259,7 +259,11 @@ def _get_excel_csv_options() -> dict[str, Any]:
 
 
 def stack_variants(
-    comparison: VariantComparison, name: str, option: str | None, replication: int | None = None, keep: KeepPart | None = None
+    comparison: VariantComparison,
+    name: str,
+    option: str | None,
+    replication: int | None = None,
+    keep: KeepPart | None = None,
 ) -> pl.LazyFrame:
     """Return one table for export that combines the results of several versions of the model.
 
@@ -268,7 +272,9 @@ def stack_variants(
     if name == VARIANTS_TABLE and replication is None:
         return _keep_option(comparison.table.lazy(), next(iter(comparison.runs.values())), option)
     tables = [
-        select_export_table(run, name, option, replication, keep).select(pl.lit(variant).alias("variant"), pl.all())
+        select_export_table(run, name, option, replication, keep).select(
+            pl.lit(variant).alias("variant"), pl.all()
+        )
         for variant, run in comparison.runs.items()
     ]
     # The categories of a column, such as the names of touchpoints, can differ between variants.
@@ -276,7 +282,11 @@ def stack_variants(
 
 
 def select_export_table(
-    run: Run, name: str, option: str | None = None, replication: int | None = None, keep: KeepPart | None = None
+    run: Run,
+    name: str,
+    option: str | None = None,
+    replication: int | None = None,
+    keep: KeepPart | None = None,
 ) -> pl.LazyFrame:
     """Return one of a run's `TABLES`, or the table behind a question; see `export`.
 

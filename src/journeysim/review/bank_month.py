@@ -68,6 +68,7 @@ from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.column_names import CUSTOM_NAMES_FILE
 from journeysim.tables.logs.branches import BranchRows, split_by_branch
 from journeysim.tables.logs.cleaning import QualityFinding
+from journeysim.tables.parquet_files import stream_parquet
 from journeysim.utils.files import to_yaml, write_json
 from journeysim.utils.text_tables import DataTable
 
@@ -519,7 +520,7 @@ def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list
         (own / CUSTOM_NAMES_FILE).write_text(to_yaml(branch.names), encoding="utf-8")
     files = [own / f"{at}.parquet" for at, _ in enumerate(branch.tables)]
     for file, rows in zip(files, branch.tables, strict=True):
-        rows.write_parquet(file)
+        stream_parquet(file, rows)
     return files
 
 

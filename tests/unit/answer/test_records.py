@@ -215,7 +215,7 @@ def test_a_later_question_comes_from_the_cache_unless_that_is_damaged(desk, tmp_
     entry = next(locate_cache_folder().glob("*.npy"))
     entry.write_bytes(entry.read_bytes()[:500] + b"damaged" + entry.read_bytes()[507:])
     find_record_tables(forget(run), [BY_WAIT], execution)
-    assert progress[-1] == (1, 1)
+    assert progress[-1] in ((1, 1), (2, 2))  # an entry holds the replications of one batch
     longest = ask(desk, Question("wait", "longest"))[0].get(1).value
     forbid_replays(monkeypatch)
     assert find_record_tables(run, [Question("wait", "longest")], execution)[0].get(1).value == longest
@@ -286,3 +286,25 @@ def test_customer_months_are_the_spells_of_the_table_of_customers(town):
     waits = town.visits.group_by(keys).agg(pl.max("wait_min")).join(months.group_by(keys).max(), keys)
     assert waits["wait_max_min"].to_numpy() == pytest.approx(waits["wait_min"].to_numpy())
     assert months["visits"].sum() == town.visits.height
+
+
+@pytest.mark.slow
+def test_small_replications_are_tabulated_together_with_the_same_answers(monkeypatch):
+    run, batches, tabulate = simulate(PERMIT, replications=4, days=3), [], replaying.tabulate_branch
+    questions = BY_WAIT, Question("wait", "p90", "hour"), Question("cases", dimension="path")
+    monkeypatch.setattr("journeysim.running.processes.CHUNK_SECONDS", 1e6)
+    monkeypatch.setattr(replaying, "tabulate_branch", lambda *given: batches.append(1) or tabulate(*given))
+    together = [table.to_document() for table in ask(run, *questions)]
+    assert len(batches) == 2  # the first replication is timed alone
+    monkeypatch.setattr(replaying, "_BATCH_ROWS", 1)
+    assert [table.to_document() for table in ask(forget(run), *questions)] == together
+    assert len(batches) == 2 + 4
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+def test_cached_batches_serve_shorter_and_longer_runs():
+    for replications in (4, 3, 6):
+        run = simulate(DESK, replications=replications, days=2)
+        (cached,) = find_record_tables(run, [BY_WAIT], Execution(jobs=1, reuse=Reuse(None)))
+        assert cached.to_document() == ask(forget(run), BY_WAIT)[0].to_document()

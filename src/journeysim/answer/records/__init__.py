@@ -2,7 +2,7 @@
 
 - ``lookup``: the table of a question, from memory, from the run's folder or from a replay.
 - ``table``: that table, which presents and saves itself. ``groups``: its bands and their names.
-- ``replaying``: the replay in the workers, and its cache. ``tabulation``: the records of one replication.
+- ``replaying``: the replay in the workers, and its cache. ``tabulation``: the records of a simulation.
 - ``reading``: what a question means in a run. ``estimation``: the sums of the records, and their estimates.
 - ``customer_months``: the one table of records that analysts get whole.
 

@@ -1,4 +1,4 @@
-"""The sums of a question's records, one replication at a time, and the estimates that follow from them.
+"""The sums of a question's records in each replication, and the estimates that follow from them.
 
 Every statistic is a function of sums by sample, group and bin, so one jackknife gives all their intervals. A
 sample is a replication or, for recorded days, a block of days. Replications weigh equally, as in the metrics.
@@ -74,7 +74,7 @@ class Tally:
     def _columns(self) -> set[str]:
         """The columns that the question may need, because reading the others would take most of its time."""
         own = self._measure.column, self._measure.column + IN_RUN
-        usual = "date", "month", "segment", "is_call", "unserved", "dropped", "elapsed_days"
+        usual = "replication", "date", "month", "segment", "is_call", "unserved", "dropped", "elapsed_days"
         return {*own, *usual, *(DIMENSIONS[name].column for name in self._reading.question.dimensions)}
 
     @property
@@ -84,17 +84,19 @@ class Tally:
         return self._statistic == LEAVING and is_mixed and "segment" not in self._reading.question.dimensions
 
     def add(self, records: Records) -> None:
-        """Add the records of one option in one replication."""
+        """Add the records of one option in some replications."""
         rows = records.read(self._reading.table, self._columns)
         if rows is None:
             return
         if self._statistic == LEAVING:
             rows = self._follow_customers(rows, records)
         sums = self._sums[records.option]
-        if (rows := self._select(rows, records.replication)).height:
-            sums.append(self._sum(rows))
-        if self._quantile and len(sums) > _MAX_UNMERGED_SUMS:
-            sums[:] = [pl.concat(sums).group_by(_KEYS).sum()]
+        if (rows := self._select(rows)).is_empty():
+            return
+        for part in self._sum(rows).sort("replication").partition_by("replication", include_key=False):
+            sums.append(part)
+            if self._quantile and len(sums) > _MAX_UNMERGED_SUMS:
+                sums[:] = [pl.concat(sums).group_by(_KEYS).sum()]
 
     def _follow_customers(self, cases: pl.DataFrame, records: Records) -> pl.DataFrame:
         """Add the customer's risk at the end of the case's month and of each later one, while they stay.
@@ -120,7 +122,7 @@ class Tally:
             for later, month in enumerate(np.where(is_at_risk, risks, math.nan))
         )
 
-    def _select(self, rows: pl.DataFrame, replication: int) -> pl.DataFrame:
+    def _select(self, rows: pl.DataFrame) -> pl.DataFrame:
         """Return the records that count, with their value ``x``, their group and their sample."""
         question, column = self._reading.question, self._measure.column
         if self._statistic == COUNT and column + IN_RUN in rows:
@@ -133,7 +135,7 @@ class Tally:
             rows = rows.drop_nulls("is_call")
         if question.only:
             rows = _keep_group(rows, *question.only)
-        sample = pl.lit(replication % self._samples)
+        sample = pl.col("replication") % self._samples
         if self._parts:
             place = pl.lit(pl.Series([*self._parts])).search_sorted(pl.col("date"), side="right")
             sample = pl.lit(pl.Series([1, *self._parts.values()]) - 1).gather(place)
@@ -141,12 +143,12 @@ class Tally:
         return rows.with_columns(group=group, sample=sample).cast({"group": pl.String})
 
     def _sum(self, rows: pl.DataFrame) -> pl.DataFrame:
-        """Return the sums of one replication, for each group and for the total."""
+        """Return the sums of each replication, for each group and for the total."""
         risks = pl.selectors.starts_with("risk ")
         bins = pl.col("x").round_sig_figs(3) if self._quantile else 0.0
         parts = (
             rows.with_columns(bin=bins)
-            .group_by(_KEYS)
+            .group_by("replication", *_KEYS)
             .agg(
                 pl.col("x").sum(),
                 risks.sum(),
@@ -156,9 +158,10 @@ class Tally:
             )
         )
         parts = pl.concat([parts.with_columns(group=pl.lit(TOTAL)), parts.drop_nulls("group")])
-        sums = parts.group_by(_KEYS).agg(pl.exclude("longest").sum(), pl.col("longest").max())
+        sums = parts.group_by("replication", *_KEYS).agg(pl.exclude("longest").sum(), pl.col("longest").max())
         x, records = pl.col("x"), pl.col("records")
-        share, churn = records / rows.height, 1 - (1 - x / records) ** MONTHS_PER_YEAR
+        per_record = 1 / (records * (pl.col("group") == TOTAL)).sum().over("replication")
+        share, churn = records * per_record, 1 - (1 - x / records) ** MONTHS_PER_YEAR
         if self._statistic == LEAVING:
             later = range(self._reading.months)
             sums = sums.with_columns(
@@ -173,10 +176,11 @@ class Tally:
                 LONGEST: (pl.col("longest"), pl.lit(1)),
                 CHURN: (churn * share, share),
             }
-            total, weight = special.get(self._statistic, (x / rows.height, share))
+            total, weight = special.get(self._statistic, (x * per_record, share))
             sums = sums.with_columns(total=total, weight=weight)
+        sums = sums.select("replication", *_SCHEMA).cast(pl.Schema(_SCHEMA))
         # The last bits of a sum depend on the order in which the threads finish.
-        return sums.select(*_SCHEMA).cast(pl.Schema(_SCHEMA)).with_columns(pl.col("total").round_sig_figs(11))
+        return sums.with_columns(pl.col("total").round_sig_figs(11))
 
     def finish(self) -> RecordTable:
         """Return the answer, once the records of all options and replications have been added."""

@@ -1,6 +1,7 @@
 """The replay of a run for its records, which the workers tabulate and the cache keeps.
 
-The records arrive one replication at a time, so that whoever sums them up never holds more.
+The records arrive one replication at a time, or several if they are small, so that whoever sums them up never
+holds more.
 """
 
 from __future__ import annotations
@@ -8,16 +9,16 @@ from __future__ import annotations
 import io
 import time
 import zipfile
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from functools import cached_property
 
 import polars as pl
 
 from journeysim.answer.records.tabulation import tabulate_branch, tabulate_market
-from journeysim.answer.replay import refuse_replay, reproduces, require_custom_rules
+from journeysim.answer.replay import refuse_replay, reproduces, require_custom_rules, tabulate_metrics
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.branch.metrics import Metric
 from journeysim.market.projection.long_horizon import list_metrics_of_horizon
 from journeysim.running.caches import MEMORY, Archives, FolderCache
 from journeysim.running.earlier_results import UNUSABLE
@@ -29,11 +30,10 @@ from journeysim.running.progress import show_progress_if_interactive
 from journeysim.running.reuse import Reuse
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import (
-    METRICS_SCHEMA,
-    AnyTask,
     BranchTask,
     ChunkResult,
     EarlierWork,
+    MarketTask,
     SerialisedTasks,
     build_tasks,
     deserialise_task,
@@ -41,27 +41,26 @@ from journeysim.running.tasks import (
 from journeysim.scenario.resolved import compute_run_id
 
 _METRICS = "metrics"
+_BATCH_ROWS = 50_000
+"""The rows of the ledger that are tabulated together, because a call of polars costs more than a few rows."""
 
 
 @dataclass(frozen=True)
 class Records:
-    """The tables of one option in one replication, with the metrics that show whether they are the run's."""
+    """The tables of one option in some replications, with metrics that show whether they are the run's."""
 
     option: str
-    replication: int
     packed: bytes = field(repr=False)  # a zip archive of Arrow files, which are faster than Parquet
 
     @classmethod
-    def pack(
-        cls, option: str, replication: int, tables: Mapping[str, pl.DataFrame], metrics: Iterable[Metric]
-    ) -> Records:
+    def pack(cls, option: str, tables: Mapping[str, pl.DataFrame], metrics: pl.DataFrame) -> Records:
         """Compress some tables."""
-        schema, buffer = {name: METRICS_SCHEMA[name] for name in Metric._fields}, io.BytesIO()
+        buffer = io.BytesIO()
         with zipfile.ZipFile(buffer, "w") as archive:
-            for name, table in {**tables, _METRICS: pl.DataFrame([*metrics], schema, orient="row")}.items():
+            for name, table in {**tables, _METRICS: metrics}.items():
                 table.write_ipc(file := io.BytesIO(), compression="lz4")
                 archive.writestr(name, file.getvalue())
-        return cls(option, replication, buffer.getvalue())
+        return cls(option, buffer.getvalue())
 
     def read(self, name: str, columns: Collection[str] | None = None) -> pl.DataFrame | None:
         """Return a table or those of some columns that it has, or None if the option lacks it."""
@@ -73,11 +72,23 @@ class Records:
             table.select(pl.selectors.by_name(*columns, require_all=False)) if columns else table
         ).collect()
 
-    def belongs_to(self, run: RunData) -> bool:
-        """Return whether the simulation behind the tables gave the results that a run has stored."""
+    @cached_property
+    def metrics(self) -> pl.DataFrame:
+        """The results of the simulations behind the tables."""
         metrics = self.read(_METRICS)
         assert metrics is not None
-        return reproduces(run, self.replication, {self.option: map(Metric._make, metrics.iter_rows())})
+        return metrics
+
+    @property
+    def replications(self) -> range:
+        """The replications that the tables cover. In a market, there is only one."""
+        numbers = self.metrics["replication"]
+        return range(numbers[0], numbers[-1] + 1)
+
+    def belongs_to(self, run: RunData) -> bool:
+        """Return whether the simulation behind the tables gave the results that a run has stored."""
+        # The option may have had another name when its records were cached.
+        return reproduces(run, self.metrics.with_columns(option=pl.lit(self.option)))
 
 
 @dataclass(frozen=True)
@@ -88,22 +99,33 @@ class _TabulatedChunk(ChunkResult):
 def _tabulate_chunk(packed: bytes, chunk: Chunk, earlier: EarlierWork | None) -> ChunkResult:
     """Replay a batch of replications in a worker."""
     began, task = time.perf_counter(), deserialise_task(packed)
-    archives = earlier.archives if earlier else None
-    tables = [each for number in chunk.replications for each in _tabulate(task, number, archives)]
+    if isinstance(task, BranchTask):
+        tables = [*_replay_branch(task, chunk.replications)]
+    else:
+        archives = earlier.archives if earlier else None
+        tables = [each for number in chunk.replications for each in _replay_market(task, number, archives)]
     return _TabulatedChunk(chunk, {}, None, time.perf_counter() - began, tables=tables)
 
 
-def _tabulate(task: AnyTask, replication: int, archives: Archives | None) -> Iterator[Records]:
-    if isinstance(task, BranchTask):
-        (result,) = task.replay(replication)
+def _replay_branch(task: BranchTask, replications: range) -> Iterator[Records]:
+    satisfied_score, last_day = task.behaviour.visits.satisfied_score, task.days[-1].date
+    histories, metrics = list[pl.DataFrame](), list[pl.DataFrame]()
+    for number in replications:
+        (result,) = task.replay(number)
         assert result.steps is not None
-        satisfied_score = task.behaviour.visits.satisfied_score
-        tables = tabulate_branch(result.steps, task.journey, satisfied_score, task.days[-1].date)
-        yield Records.pack(task.option, replication, tables, result.metrics)
-        return
+        histories.append(result.steps.with_columns(replication=number))
+        metrics.append(tabulate_metrics(task.option, number, result.metrics))
+        if number == replications[-1] or sum(map(len, histories)) >= _BATCH_ROWS:
+            tables = tabulate_branch(pl.concat(histories), task.journey, satisfied_score, last_day)
+            yield Records.pack(task.option, tables, pl.concat(metrics, rechunk=True))
+            histories, metrics = [], []
+
+
+def _replay_market(task: MarketTask, replication: int, archives: Archives | None) -> Iterator[Records]:
     projections = task.project_again(replication, "customers", archives)
     for option, each in zip(task.alternatives, projections, strict=True):
-        yield Records.pack(option.name, replication, tabulate_market(each), list_metrics_of_horizon(each))
+        metrics = tabulate_metrics(option.name, replication, list_metrics_of_horizon(each))
+        yield Records.pack(option.name, tabulate_market(each, replication), metrics)
 
 
 class _RecordCache:
@@ -119,19 +141,21 @@ class _RecordCache:
                 keys = compute_run_keys(run.scenario, [*map(deserialise_task, tasks)], run.engine)
                 self._archives = keys.name_archives(run.scenario.baseline)
                 self._keys = {
-                    name: compute_run_id({"records": key}, {}) for name, key in keys.options.items()
+                    name: compute_run_id({"record batches": key}, {}) for name, key in keys.options.items()
                 }
 
     def get(self, option: str, replication: int) -> Records | None:
+        """Return the records that begin with a replication, if they are intact and the run's own."""
         with suppress(zipfile.BadZipFile, *UNUSABLE):
             if self._keys and (entry := self._store.get(key := f"{self._keys[option]}-{replication}")):
-                records = Records(option, replication, entry.removesuffix(key.encode()))
-                return records if zipfile.ZipFile(io.BytesIO(records.packed)).testzip() is None else None
+                records = Records(option, entry.removesuffix(key.encode()))
+                if zipfile.ZipFile(io.BytesIO(records.packed)).testzip() is None:
+                    return records if records.belongs_to(self._run) else None
         return None
 
     def put(self, records: Records) -> None:
         if self._keys and self._reuse is not None:
-            key = f"{self._keys[records.option]}-{records.replication}"
+            key = f"{self._keys[records.option]}-{records.replications[0]}"
             self._store.put(key, records.packed, len(records.packed))
             self._reuse.uses_cache_folder |= self._store is not MEMORY
 
@@ -162,6 +186,26 @@ def _complete(execution: Execution | None, run: RunData) -> Iterator[Execution]:
             yield execution
 
 
+def _receive_cached(
+    cache: _RecordCache, options: Sequence[str], numbers: Sequence[int], receive: Callable[[Records], None]
+) -> list[range]:
+    """Pass on the cached records of one task's options, and return the replications that are missing."""
+    wanted, gaps = {*numbers}, list[range]()
+    for number in numbers:
+        if number not in wanted:
+            continue
+        found = [each for name in options if (each := cache.get(name, number))]
+        if len(found) == len(options) and wanted.issuperset(found[0].replications):
+            wanted.difference_update(found[0].replications)
+            for records in found:
+                receive(records)
+        elif gaps and gaps[-1].stop == number:
+            gaps[-1] = range(gaps[-1].start, number + 1)
+        else:
+            gaps.append(range(number, number + 1))
+    return gaps
+
+
 def replay_records(
     run: RunData,
     rules: OwnRules | None,
@@ -190,17 +234,8 @@ def replay_records(
     options_by_task = [names] if len(tasks) == 1 else [[name] for name in names]
     numbers = range(run.scenario.replications) if replications is None else sorted(replications)
     with _complete(execution, run) as execution:
-        cache, missing = _RecordCache(run, tasks, execution.reuse), [list[range]() for _ in tasks]
-        for gaps, options in zip(missing, options_by_task, strict=True):
-            for number in numbers:
-                found = [each for name in options if (each := cache.get(name, number))]
-                if len(found) == len(options) and all(each.belongs_to(run) for each in found):
-                    for records in found:
-                        receive(records)
-                elif gaps and gaps[-1].stop == number:
-                    gaps[-1] = range(gaps[-1].start, number + 1)
-                else:
-                    gaps.append(range(number, number + 1))
+        cache = _RecordCache(run, tasks, execution.reuse)
+        missing = [_receive_cached(cache, options, numbers, receive) for options in options_by_task]
         done, total = 0, sum(len(gap) for gaps in missing for gap in gaps)
         report = execution.watchers.replications or (lambda _done, _total: None)
 

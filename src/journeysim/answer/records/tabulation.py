@@ -1,4 +1,4 @@
-"""The records of one option in one replication: its visits, cases, steps and customer-months.
+"""The records of one option in some replications: its visits, cases, steps and customer-months.
 
 They have the columns that ``scenario/measures.py`` names, and little else, so that they are cheap to cache.
 """
@@ -50,13 +50,13 @@ class Experience(IntEnum):
 def tabulate_branch(
     history: pl.DataFrame, journey: Journey, satisfied_score: float, last_day: date
 ) -> dict[str, pl.DataFrame]:
-    """Return the tables of a run without a market, from the ledger's history."""
+    """Return the tables of a run without a market, from the ledger's history with its ``replication``."""
     month = number_months(pl.col("counted_on").clip(upper_bound=last_day), None)
     passages = _describe_passages(history, [journey], month)
     return _trim(passages, _gather_visits(passages), _gather_cases(passages, [journey], satisfied_score))
 
 
-def tabulate_market(projection: Projection) -> dict[str, pl.DataFrame]:
+def tabulate_market(projection: Projection, replication: int) -> dict[str, pl.DataFrame]:
     """Return the tables of a market that was simulated with the ledger's history and a trace."""
     state, history = projection.option_state, projection.build_steps_table()
     market, satisfied_score = state.market, state.behaviour.visits.satisfied_score
@@ -65,6 +65,7 @@ def tabulate_market(projection: Projection) -> dict[str, pl.DataFrame]:
     assert state.trace.risks is not None
     if history is None:  # our bank has no open branch
         return {}
+    history = history.with_columns(replication=replication)
     branches = market.banks[OURS].branches
     journeys = [each for branch in branches for each in (branch.journey, branch.usual) if each]
     passages = _describe_passages(history, journeys, number_months(pl.col("counted_on"), market))
@@ -79,7 +80,7 @@ def tabulate_market(projection: Projection) -> dict[str, pl.DataFrame]:
     bad = bad.filter(pl.col("score") < satisfied_score, ~pl.col("is_warm_up"))
     bad = bad.with_columns(cases["customer_id"].gather(bad["case"]))  # the rows of a wait name no customer
     months = _gather_months(risks, bad, visits, min(RECENT_MONTHS, market.months))
-    return _trim(passages, visits, cases) | {MONTHS: months}
+    return _trim(passages, visits, cases) | {MONTHS: months.with_columns(replication=replication)}
 
 
 def cap_tenure(tenure_months: pl.Expr, months_elapsed: pl.Expr | int = 0) -> pl.Expr:
@@ -110,6 +111,7 @@ def _sort_by_case(history: pl.DataFrame) -> pl.DataFrame:
         "parallel",
         "case_id",
         pl.col("branch").rank("dense").fill_null(0),
+        "replication",
     )
     order = np.lexsort([key.to_numpy() for key in keys])
     changes = [np.diff(key.to_numpy()[order], prepend=-1) != 0 for key in keys]
@@ -153,7 +155,7 @@ def _to_list(names: Sequence[str]) -> pl.Series:
 def _merge(passages: pl.DataFrame, key: str, *others: pl.Expr) -> pl.DataFrame:
     """Merge passages into visits or cases, which take their time and customer from the first."""
     merged = passages.group_by(key, maintain_order=True).agg(
-        pl.col("branch", "customer_id", "segment", "need", "date", "hour").first(),
+        pl.col("replication", "branch", "customer_id", "segment", "need", "date", "hour").first(),
         pl.col("is_call").max(),
         pl.col("wait_min").sum(),
         pl.col("wait_min").count().alias("queues"),
@@ -279,7 +281,7 @@ def _trim(passages: pl.DataFrame, visits: pl.DataFrame, cases: pl.DataFrame) -> 
     """Return the records of the run itself. The days after a replayed log only finish its cases."""
     steps = passages.select(
         "branch", "segment", "need", "date", "hour", "month", "is_call", "unserved", "place", "channel",
-        *(pl.when(~pl.col("is_run_out")).then(name) for name in ("wait_min", "abandoned")),
+        "replication", *(pl.when(~pl.col("is_run_out")).then(name) for name in ("wait_min", "abandoned")),
         days=(pl.col("ended") - pl.col("joined")).dt.total_seconds() / (60 * MINUTES_PER_DAY),
     ).filter(~passages["is_warm_up"], pl.col("days").is_not_null())  # fmt: skip
     was_told = pl.sum_horizontal(0, pl.selectors.ends_with(IN_RUN)) > 0

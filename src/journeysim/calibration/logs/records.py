@@ -52,6 +52,7 @@ from journeysim.tables.logs.cleaning import CleanRows, LogCleaner, QualityFindin
 from journeysim.tables.logs.log_files import AmbiguousDatesError, MissingDatesError, UnusableLogError
 from journeysim.tables.logs.ticket_columns import TICKET_ROLES
 from journeysim.tables.logs.ticket_log import TIME_COLUMNS, read_tickets
+from journeysim.tables.parquet_files import stream_parquet
 from journeysim.tables.plain_text import BLANK_MARKERS, NAMES_LIKE_MARKERS
 from journeysim.tables.rows import DataFile, check_data_file, to_polars
 from journeysim.utils.guesses import hint_at_arguments
@@ -208,7 +209,7 @@ def read_log(
 def write_frame_to_file(table: DataFrameLike, folder: Path, name: str = "DataFrame") -> DataFile:
     """Write a DataFrame to a Parquet file, because all log readers take files."""
     path = folder / "DataFrame.parquet"
-    to_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
+    stream_parquet(path, to_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)))
     return DataFile(path, name, is_text=False)
 
 
