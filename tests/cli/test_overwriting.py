@@ -43,12 +43,14 @@ def original(tmp_path_factory):
         "what-if.yaml": SCENARIO,
         "variants.yaml": f"{SCENARIO}variants: {{Usual: {{}}, Few: {{set: {{staff.tellers.count: 1}}}}}}\n",
         "booked.csv": "slot\n09:30\n",
+        "counts.csv": "time,2027-03-01,2027-03-02\n09:00,4,6\n09:30,5,5\n10:00,5,7\n10:30,3,4\n",
         "later.csv": "slot\n10:30\n",
     }
     for name, text in texts.items():
         (folder / name).write_text(text)
     journeysim.run(folder / "what-if.yaml", jobs=1).save(folder / "saved")
     journeysim.run(folder / "variants.yaml", jobs=1).save(folder / "compared")
+    (folder / "later.csv").write_text("slot\n10:00\n10:30\n")  # newer than the runs' copies
     shutil.copytree(KEPT / "3/runs/what-a-wait-does-03bbb6a7", folder / "asked")
     for name in ("log.csv", "new-arrivals.csv", "new-roster.csv"):
         shutil.copy(KEPT / "2/records/tickets.csv", folder / name)
@@ -91,6 +93,7 @@ def read_files(folder):
         ("explore map.yaml -o other.YML", YAML),
         ("teach -o other.YML", YAML),
         ("schema journey -o other.YML", YAML),
+        ("arrivals map.yaml counts.csv -o what-if.yaml", YAML),
         ("draw map.yaml -o link.svg", YAML),
         ("export saved --format mermaid -o map.yaml", YAML),
         ("run map.yaml -o saved/run.json", RUN),
@@ -157,3 +160,9 @@ def test_input_of_another_job_can_be_replaced():
     journeysim.load_scenario("what-if.yaml")
     journeysim.run("map.yaml", days=1, replications=2, jobs=1).to_csv("later.csv")
     assert "wait_mean_min" in Path("later.csv").read_text()
+
+
+@pytest.mark.usefixtures("folder")
+def test_earlier_section_of_arrivals_is_replaced():
+    for _ in range(2):
+        assert command("arrivals", "map.yaml", "counts.csv", "-o", "arrivals.yaml").returncode == 0

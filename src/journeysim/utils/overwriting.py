@@ -7,7 +7,9 @@ the inputs. A Python call that writes has no such job, and passes the inputs of 
 
 from __future__ import annotations
 
+import codecs
 import os
+import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
@@ -18,6 +20,8 @@ from pathlib import Path
 from journeysim.errors import InputError
 
 _YAML_SUFFIXES = (".yaml", ".yml")
+_TITLE_KEY = re.compile(rb"(?m)^[^\w#\n]*(journey|scenario|lesson|behaviour)\W*:")
+"""What tells a whole map or other input from a section of one."""
 _RESERVED_IN_RUN = (
     "run.json",
     "variants.json",
@@ -67,7 +71,7 @@ def check_output(path: Path, inputs: Iterable[Path] = (), *, is_yaml: bool = Fal
     Parameters
     ----------
     inputs : what the result was made from, apart from the files that the current job reads.
-    is_yaml : whether the result is YAML itself, so that an existing YAML file may be an earlier result.
+    is_yaml : whether the result is a section in YAML, which may replace an earlier one.
     """
     check_edit(path, inputs)
     for job in _JOBS.get():
@@ -75,7 +79,9 @@ def check_output(path: Path, inputs: Iterable[Path] = (), *, is_yaml: bool = Fal
         job.outputs.add(path)
     target = _follow_links(path)
     has_yaml_name = any(each.suffix.lower() in _YAML_SUFFIXES for each in (path, target))
-    if has_yaml_name and not is_yaml and os.access(target, os.F_OK):
+    if not (has_yaml_name and os.access(target, os.R_OK) and target.is_file()):
+        return
+    if not is_yaml or _TITLE_KEY.search(target.read_bytes()):
         raise InputError.at(str(path), "the output would overwrite a YAML file", hint="choose another name")
 
 
@@ -101,9 +107,15 @@ def _is_same_file(output: Path, source: Path) -> bool:
     """Return whether an output is the source or, if that is a saved run's copy, its original."""
     try:
         may_be_copy = output.name == source.name and _is_part_of_run(source.absolute())
-        return output.samefile(source) or (may_be_copy and output.read_bytes() == source.read_bytes())
+        return output.samefile(source) or (may_be_copy and _read_heading(output) == _read_heading(source))
     except OSError:
         return False
+
+
+def _read_heading(path: Path) -> bytes:
+    """Return a file's first line, by which a table is recognised even after its rows have changed."""
+    with path.open("rb") as stream:
+        return stream.readline().strip().removeprefix(codecs.BOM_UTF8)
 
 
 def _is_part_of_run(path: Path) -> bool:
