@@ -61,7 +61,8 @@ def _has_chinese_names(text: str) -> bool:
     own_text = re.sub(r"(?m)^( *)(labels|words):.*(\n(\1 .*)?$)*", "", text)
     if detect_records_language([own_text]) != "zh":
         return False
-    from journeysim.journey.yaml.reader import get_entries, parse_leniently
+    from journeysim.journey.yaml.document import get_entries
+    from journeysim.journey.yaml.reader import parse_leniently
 
     try:
         data = get_entries(parse_leniently(text, "")[0].data)

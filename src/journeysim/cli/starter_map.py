@@ -29,8 +29,9 @@ from journeysim.journey.schema.guesses import name_rule, render_guesses
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
 from journeysim.journey.sketches.plan import Plan, plan_map
+from journeysim.journey.yaml.document import get_nested
 from journeysim.journey.yaml.other_formats import refuse_bpmn
-from journeysim.journey.yaml.reader import get_nested, parse_leniently
+from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import make_value_error
 from journeysim.language import (
     Language,

@@ -15,7 +15,7 @@ from journeysim.errors import InputError, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import REMOVE
-from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.document import Document
 from journeysim.language import (
     LANGUAGES,
     _,

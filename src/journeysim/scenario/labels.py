@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, cast
 
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.reader import get_nested
+from journeysim.journey.yaml.document import get_nested
 from journeysim.language import MapLanguage, Wording
 
 

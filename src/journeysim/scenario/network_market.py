@@ -12,7 +12,7 @@ import numpy as np
 from journeysim.errors import Problem, suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.yaml.reader import Document, Loc
+from journeysim.journey.yaml.document import Document, Loc
 from journeysim.language import lazy_format
 from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list

@@ -7,7 +7,7 @@ from dataclasses import replace
 from journeysim.errors import Problem
 from journeysim.journey.schema.key_hints import find_intended_key
 from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.yaml.reader import Document, get_entries
+from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.language import join_with_commas, lazy_format
 from journeysim.scenario.file_format import ScenarioFile
 

@@ -20,7 +20,7 @@ from journeysim.journey.checks.routes import find_all_targets
 from journeysim.journey.schema.model import PHONE_CHANNELS, Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, Touchpoint, find_reachable_nodes
-from journeysim.journey.yaml.reader import Loc, get_nested
+from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.language import gettext_noop
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
 

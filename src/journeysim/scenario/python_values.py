@@ -15,7 +15,7 @@ from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch, to_plain_data
 from journeysim.journey.schema.sketch import to_short_map
-from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.document import Document
 from journeysim.journey.yaml.scalars import MAX_COUNT
 from journeysim.language import lazy_format
 from journeysim.market.network.conversion import attach_networks

@@ -12,7 +12,7 @@ from dataclasses import replace
 from journeysim.errors import InputError
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.yaml.reader import get_nested
+from journeysim.journey.yaml.document import get_nested
 from journeysim.market.parameters.behaviour import Behaviour, RelativeChange, find_upper_limit
 from journeysim.market.parameters.presets import LoadedBehaviour
 from journeysim.market.parameters.uncertainty import REPUTATION_WEIGHT

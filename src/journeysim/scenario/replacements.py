@@ -20,8 +20,8 @@ from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.sketch import DAILY_ARRIVALS, DEFAULT_CV, HOURLY_ARRIVALS
+from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import lazy_format
 from journeysim.utils.units import format_end_time

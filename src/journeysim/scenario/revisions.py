@@ -9,7 +9,7 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.reader import Document, FilePosition, NodePosition, adopt_names
+from journeysim.journey.yaml.document import Document, FilePosition, NodePosition, adopt_names
 from journeysim.language import lazy_format
 from journeysim.scenario.file_format import VariantFile
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings

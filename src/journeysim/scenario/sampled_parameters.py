@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.journey.yaml.reader import format_loc
+from journeysim.journey.yaml.document import format_loc
 from journeysim.language import gettext_noop
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import (

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.yaml.reader import FilePosition
+from journeysim.journey.yaml.document import FilePosition
 from journeysim.scenario.key_uses import KeyChange, find_unmet_requirement
 from journeysim.scenario.options import OptionMapBuilder
 from journeysim.scenario.replacements import Loss, format_path

@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from journeysim.branch.model.day_plan import list_open_days, plan_day
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.reader import Loc
+from journeysim.journey.yaml.document import Loc
 from journeysim.market.settings import add_months
 from journeysim.scenario.scenario import Option
 

@@ -10,7 +10,7 @@ from journeysim.errors import Problem
 from journeysim.journey.checks.outcomes import flag_needs_reaching_outcomes
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
-from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.document import Document
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.state_schema import CustomerState

@@ -18,7 +18,7 @@ from journeysim.errors import Problem, format_inline_value
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.other_forms import translate_path
 from journeysim.journey.schema.patches import REMOVE, Patch, split_path
-from journeysim.journey.yaml.reader import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
+from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
 from journeysim.journey.yaml.scalars import is_duration
 from journeysim.language import gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.market.settings import MarketFile

@@ -15,7 +15,8 @@ from journeysim.examples import SHIPPED_DIR
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.sketch import complete_map
-from journeysim.journey.yaml.reader import Loc, get_nested, read_document
+from journeysim.journey.yaml.document import Loc, get_nested
+from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
 from journeysim.scenario.prerequisites import find_idle_settings, is_setting_used
 from journeysim.scenario.scenario import Option, Scenario

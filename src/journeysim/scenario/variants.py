@@ -16,7 +16,7 @@ from journeysim.errors import InputError, Problem
 from journeysim.journey.patching.changes import parse_setting, read_patches, read_removals
 from journeysim.journey.schema.patches import REMOVE, Patch
 from journeysim.journey.schema.problems import make_problem, sort_problems
-from journeysim.journey.yaml.reader import Document, Loc, get_nested
+from journeysim.journey.yaml.document import Document, Loc, get_nested
 from journeysim.language import LazyMessage, join_names, lazy_format
 from journeysim.scenario.file_format import MAX_VARIANTS
 from journeysim.scenario.grid import SHARED_KEY_MESSAGE, expand_grid, name_variant

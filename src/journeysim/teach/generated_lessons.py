@@ -17,7 +17,7 @@ from journeysim.examples import find_shipped_file
 from journeysim.journey.patching.changes import parse_setting
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.document import Document
 from journeysim.language import (
     Language,
     _,

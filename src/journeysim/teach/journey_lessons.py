@@ -10,7 +10,7 @@ from journeysim.animation import build_animation
 from journeysim.animation.scene import find_main_wait
 from journeysim.answer.run_result import Run
 from journeysim.branch.model.day_plan import list_open_days
-from journeysim.journey.yaml.reader import Document
+from journeysim.journey.yaml.document import Document
 from journeysim.language import _, capitalise, get_language, gettext_noop, join_sentences
 from journeysim.report.drawing import build_slide
 from journeysim.report.drawing.formats import ShownValue

@@ -30,8 +30,8 @@ from journeysim.answer.estimates.results import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
+from journeysim.journey.yaml.document import get_nested
 from journeysim.journey.yaml.key_names import look_up_key, to_former_data
-from journeysim.journey.yaml.reader import get_nested
 from journeysim.language import get_translations, translate_name, use_language
 from journeysim.metric_table import add_metric_names, to_former_metric
 from journeysim.running.outcome import RunData

@@ -31,6 +31,7 @@ from journeysim.calibration.maps.queue_entries import (
     list_newly_hurried_touchpoints,
 )
 from journeysim.journey.schema.servers import StaffGroup
+from journeysim.journey.yaml.document import get_nested
 from journeysim.journey.yaml.editor import (
     MapEntry,
     compose,
@@ -39,7 +40,7 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     parse_entries,
 )
-from journeysim.journey.yaml.reader import get_nested, parse_leniently, read_document
+from journeysim.journey.yaml.reader import parse_leniently, read_document
 from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.journey.yaml.spelling import choose_like, respell_text
 

@@ -12,6 +12,7 @@ from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.estimation.routes import BalkingFit
 from journeysim.calibration.maps.map_names import get_served_lines
 from journeysim.calibration.maps.map_values import format_duration, format_interval
+from journeysim.journey.yaml.document import get_entries
 from journeysim.journey.yaml.editor import (
     MapEntry,
     compose,
@@ -19,7 +20,6 @@ from journeysim.journey.yaml.editor import (
     make_entry,
     node_to_data,
 )
-from journeysim.journey.yaml.reader import get_entries
 from journeysim.language import _
 
 

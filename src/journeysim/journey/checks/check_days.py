@@ -35,7 +35,7 @@ from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.shift_work import Shift, to_day_keys
 from journeysim.journey.schema.touchpoints import Queue, find_skippable_touchpoints
-from journeysim.journey.yaml.reader import Loc, get_nested
+from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import Span, parse_loose_date
 from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time

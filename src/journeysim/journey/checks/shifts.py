@@ -17,7 +17,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.shift_work import Shift
-from journeysim.journey.yaml.reader import Loc
+from journeysim.journey.yaml.document import Loc
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY
 

@@ -13,15 +13,8 @@ from journeysim.errors import InputError, Problem, preview_value, raise_if_probl
 from journeysim.journey.patching.documents import add_to_new_value
 from journeysim.journey.schema.patches import ADD_DURATION, REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.yaml.reader import (
-    Document,
-    FilePosition,
-    Loc,
-    adopt_names,
-    get_entries,
-    get_nested,
-    parse_document,
-)
+from journeysim.journey.yaml.document import Document, FilePosition, Loc, adopt_names, get_entries, get_nested
+from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration
 
 CHANGE_KEYS = ("set", "add", "remove")

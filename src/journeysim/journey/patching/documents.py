@@ -46,9 +46,7 @@ from journeysim.journey.schema.sketch import (
 )
 from journeysim.journey.schema.touchpoints import Queue
 from journeysim.journey.schema.wording import drop_outdated_labels
-from journeysim.journey.yaml.key_names import to_former_path
-from journeysim.journey.yaml.keys import get_model_fields, iter_model_types
-from journeysim.journey.yaml.reader import (
+from journeysim.journey.yaml.document import (
     Document,
     FilePosition,
     Loc,
@@ -58,6 +56,8 @@ from journeysim.journey.yaml.reader import (
     get_nested,
     with_nested,
 )
+from journeysim.journey.yaml.key_names import to_former_path
+from journeysim.journey.yaml.keys import get_model_fields, iter_model_types
 from journeysim.journey.yaml.scalars import (
     as_calendar_days,
     is_duration,

@@ -29,7 +29,7 @@ from journeysim.journey.schema.recorded_days import (
     use_typical_days,
 )
 from journeysim.journey.schema.sketch import complete_map, to_short_map
-from journeysim.journey.yaml.reader import Document, get_nested
+from journeysim.journey.yaml.document import Document, get_nested
 
 _SHARE_DRIFT_TOLERANCE = 0.05
 """Maximum difference between a map's need shares and those that an option was written for."""

@@ -18,7 +18,7 @@ from journeysim.journey.load import build_journey
 from journeysim.journey.schema.distributions import MAX_INLINE_VALUES, Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import replace_working_days
-from journeysim.journey.yaml.reader import Document, Loc, get_nested, with_nested
+from journeysim.journey.yaml.document import Document, Loc, get_nested, with_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, make_value_error, parse_duration
 
 

@@ -8,7 +8,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from journeysim.errors import InputError, Problem
-from journeysim.journey.yaml.reader import Loc, format_loc
+from journeysim.journey.yaml.document import Loc, format_loc
 
 
 def refuse_edits(journey: BaseModel, as_loaded: BaseModel | None, file: str) -> None:

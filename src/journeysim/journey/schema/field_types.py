@@ -9,8 +9,8 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from journeysim.journey.schema.bounds import get_annotated_type
+from journeysim.journey.yaml.document import Loc
 from journeysim.journey.yaml.keys import get_model_fields, iter_model_types, iter_union_members
-from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import TAG_PREFIX
 
 

@@ -7,8 +7,8 @@ from typing import Any
 
 import yaml
 
+from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.key_names import PATH_PART
-from journeysim.journey.yaml.reader import Document, Loc, get_entries, get_nested
 from journeysim.language import _
 
 

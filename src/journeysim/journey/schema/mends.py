@@ -35,8 +35,8 @@ from journeysim.journey.schema.key_hints import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import iter_names
+from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.keys import get_model_fields, iter_inner_models, list_paths
-from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.scalars import normalise_duration
 from journeysim.language import join_messages, join_with_commas, lazy_format
 

@@ -38,8 +38,7 @@ from journeysim.journey.schema.key_hints import is_change_path
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.rewriter import MapRewriter
-from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import (
+from journeysim.journey.yaml.document import (
     Document,
     Loc,
     adopt_names,
@@ -48,6 +47,7 @@ from journeysim.journey.yaml.reader import (
     get_nested,
     with_nested,
 )
+from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.scalars import (
     as_calendar_days,
     is_time_like,

@@ -35,17 +35,17 @@ from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
 from journeysim.journey.schema.mends import UnknownKey, is_valid_for, nest_parameters
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE
-from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import (
+from journeysim.journey.yaml.document import (
     Document,
     Loc,
     format_loc,
     get_entries,
     get_nested,
     overlaps_any,
-    read_leniently,
     with_nested,
 )
+from journeysim.journey.yaml.keys import get_model_fields
+from journeysim.journey.yaml.reader import read_leniently
 from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.language import gettext_noop, join_messages, lazy_format
 

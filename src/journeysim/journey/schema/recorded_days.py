@@ -19,7 +19,7 @@ from journeysim.journey.schema.distributions import Distribution, scale_distribu
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, RosterTable, StaffGroup
 from journeysim.journey.schema.touchpoints import Touchpoint
-from journeysim.journey.yaml.reader import Document, get_nested
+from journeysim.journey.yaml.document import Document, get_nested
 
 RECORDED_KEY = "recorded"
 _DATES = re.compile(r"[\d., -]+")

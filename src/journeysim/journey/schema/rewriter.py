@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from journeysim.journey.yaml.reader import (
+from journeysim.journey.yaml.document import (
     Document,
     Implied,
     Loc,

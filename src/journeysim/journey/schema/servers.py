@@ -32,8 +32,8 @@ from journeysim.journey.schema.shift_work import (
     list_break_requests,
     stagger_breaks,
 )
+from journeysim.journey.yaml.document import Loc
 from journeysim.journey.yaml.keys import Key
-from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import (
     MAX_COUNT,
     NO_WORDS,

@@ -8,7 +8,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from journeysim.journey.schema.field_types import find_type
-from journeysim.journey.yaml.reader import Document, Loc
+from journeysim.journey.yaml.document import Document, Loc
 from journeysim.journey.yaml.scalars import PERCENT, parse_percentage
 
 

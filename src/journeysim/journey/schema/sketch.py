@@ -37,15 +37,8 @@ from journeysim.journey.schema.other_forms import (
 )
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import LEAVE, RESEARCH_KEYS, RoutingRule, Touchpoint
+from journeysim.journey.yaml.document import Document, Implied, Loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.keys import collect_keys
-from journeysim.journey.yaml.reader import (
-    Document,
-    Implied,
-    Loc,
-    get_entries,
-    get_nested,
-    with_nested,
-)
 from journeysim.journey.yaml.scalars import UNIT_PATTERN, as_calendar_days, is_duration, parse_duration
 from journeysim.language import lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS

@@ -12,7 +12,7 @@ from pydantic import AfterValidator, Field, Strict
 
 from journeysim.errors import Problem, find_misspelt_name
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS
-from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_entries, get_nested
+from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import (
     Name,
     StrictModel,

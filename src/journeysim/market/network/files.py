@@ -11,7 +11,7 @@ from pathlib import Path
 
 from journeysim.errors import InputError, Problem
 from journeysim.journey.data_files import data_fault_to_problem, find_data_file
-from journeysim.journey.yaml.reader import Document, Loc
+from journeysim.journey.yaml.document import Document, Loc
 from journeysim.language import lazy_format
 from journeysim.market.network.columns import (
     find_node_columns,

@@ -21,8 +21,8 @@ from journeysim.errors import Problem, preview_value
 from journeysim.experience.parameters import ExperienceRules, Score
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.problems import describe_requirement, make_problem
+from journeysim.journey.yaml.document import Document, Loc, format_loc, get_nested, overlaps_any
 from journeysim.journey.yaml.keys import Key
-from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any
 from journeysim.journey.yaml.scalars import (
     Count,
     Id,

@@ -34,7 +34,8 @@ from journeysim.journey.schema.problems import (
     sort_problems,
 )
 from journeysim.journey.schema.short_forms import expand_percentages
-from journeysim.journey.yaml.reader import Document, Loc, adopt_names, format_loc, get_nested, parse_document
+from journeysim.journey.yaml.document import Document, Loc, adopt_names, format_loc, get_nested
+from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.scalars import format_map_duration, parse_duration
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour

@@ -21,7 +21,7 @@ from journeysim.answer.remarks import (
 from journeysim.answer.run_result import Run
 from journeysim.errors import Problem, format_inline_value
 from journeysim.experience.parameters import ExperienceRules
-from journeysim.journey.yaml.reader import get_nested
+from journeysim.journey.yaml.document import get_nested
 from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
 from journeysim.market.parameters.presets import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.journey.yaml.reader import Document, adopt_names
+from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template

@@ -10,8 +10,8 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey, get_nested, parse_document
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.key_hints import KEY_ADVICE, means
+from journeysim.journey.yaml.document import with_nested
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.reader import with_nested
 from journeysim.scenario.scenario_loader import parse_scenario
 
 TEXT = """\

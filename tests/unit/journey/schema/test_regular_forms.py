@@ -16,7 +16,8 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.json_schema import build_journey_schema
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.yaml.reader import parse_document, with_nested
+from journeysim.journey.yaml.document import with_nested
+from journeysim.journey.yaml.reader import parse_document
 from journeysim.scenario import build_scenario_schema
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.utils.units import TICKS_PER_MINUTE
