@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from hypothesis import settings
 
-from tests.support.shortcuts import shorten_holdout, skip_long_horizon
+from tests.support.shortcuts import shorten_holdout, shorten_market_warm_up, skip_long_horizon
 
 pytest_plugins = ["tests.support.machine", "tests.support.tiers"]
 
@@ -98,6 +98,12 @@ def short_warm_up(monkeypatch: pytest.MonkeyPatch) -> None:
 
     count_days = warm_up.count_warm_up_days
     monkeypatch.setattr(warm_up, "count_warm_up_days", lambda journey: min(count_days(journey), 7))
+
+
+@pytest.fixture
+def short_market_warm_up() -> Iterator[None]:
+    with shorten_market_warm_up():
+        yield
 
 
 @pytest.fixture

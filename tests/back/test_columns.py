@@ -34,6 +34,7 @@ def read_recorded():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", SCENARIOS)
+@pytest.mark.usefixtures("short_market_warm_up", "once_without_long_horizon")
 def test_released_tables_gain_and_lose_no_column(scenario):
     recorded = {key: columns for key, columns in read_recorded().items() if key.startswith(f"{scenario}:")}
     assert list_columns(scenario) == recorded

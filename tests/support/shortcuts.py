@@ -13,6 +13,16 @@ def shorten_settling():
     return mock.patch("journeysim.market.projection.churn_calibration._SETTLING_MONTHS", 6)
 
 
+def shorten_market_warm_up():
+    """Warm up a market for at most two months, where neither a steady state nor its length matters."""
+    from journeysim.market.projection import replication
+
+    set_warm_up = replication._set_warm_up
+    return mock.patch.object(
+        replication, "_set_warm_up", lambda option, months: set_warm_up(option, min(months, 2))
+    )
+
+
 def shorten_holdout(replications=2):
     """Limit how often a fit simulates its holdout days, where the accuracy of the prediction is ignored."""
     from journeysim.calibration.validation import prediction

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from tests.support.commands import journeysim
+from tests.support.shortcuts import shorten_roster_search
 
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, parse_journey
@@ -75,7 +76,7 @@ def staffing(folder: Path) -> Staffing:
 def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     """The keys of the service levels stay in English for programs."""
     execution = Execution(replications=2, jobs=1)
-    with use_language("zh"):
+    with use_language("zh"), shorten_roster_search():
         staffing = staff(folder / "question.yaml", rule=ShiftRule((120,), 0), fresh=2, execution=execution)
     assert staffing.run.scenario.baseline == "现在"
     assert {option for option, _, _ in staffing.served_in_time} == {TODAY, PROPOSED}
