@@ -40,6 +40,11 @@ from journeysim.scenario.scenario_loader import (
     scenario_from_document,
     scenario_from_journey,
 )
+from journeysim.scenario.shared_changes import (
+    list_shared_changes,
+    write_shared_changes,
+)
+from journeysim.scenario.typed_changes import is_relative
 from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.utils.files import to_yaml
 from journeysim.word_of_mouth_models import MODELS
@@ -130,7 +135,7 @@ class Baseline:
         if self.original is None or self.option is None:
             return
         today, own = _read_entry(self.original, self.original.baseline), self.entry.get("set", {})
-        replaced = {path for path, value in own.items() if not str(value).startswith(("+", "-"))}
+        replaced = {path for path, value in own.items() if not is_relative(path, value)}
         if any(today.get(key) for key in _LASTING_KEYS) or today.get("set", {}).keys() - replaced:
             problem = (
                 "this option cannot be shown here, because the baseline has changes or costs that it lacks"
@@ -271,11 +276,11 @@ def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any
             problem = lazy_format("a baseline with {} cannot be explored", key)
             raise InputError.at(document.file, problem, original.baseline, "make another option the baseline")
     patches = [parse_change(change) for change in source.changes]
-    changes = {each.path: each.value for each in patches if each.value is not REMOVE}
+    changes = [(each.path, each.value) for each in patches if each.value is not REMOVE]
     removals = [each.path for each in patches if each.value is REMOVE]
-    data["set"] = {**data.get("set", {}), **changes, **entry.get("set", {})}
+    data |= write_shared_changes([*list_shared_changes(data), *changes, *entry.get("set", {}).items()])
     data["remove"] = [*data.get("remove", []), *removals, *entry.get("remove", [])]
-    data = {key: value for key, value in data.items() if value or key not in ("set", "remove")}
+    data = {key: value for key, value in data.items() if value or key not in ("set_before", "set", "remove")}
     return _make_paths_absolute(data, document.folder or Path()) | {"seed": original.seed}, document
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
@@ -15,6 +15,7 @@ from pydantic import BaseModel, ValidationError
 from journeysim.errors import InputError, preview_value
 from journeysim.journey.calendar.days import get_step_value, parse_weekdays
 from journeysim.journey.load import build_journey
+from journeysim.journey.patching.edits import get_targets
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
@@ -53,26 +54,6 @@ class Loss(NamedTuple):
 def format_path(path: Loc) -> str:
     """Return a location as the path of a change."""
     return join_path(*map(str, path))
-
-
-def look_up(data: Any, path: Sequence[str | int]) -> Any:
-    """Return the value at a change's path, which finds the items of a list by name, or else None."""
-    for part in path:
-        if isinstance(data, list):
-            data = next((item for item in data if part in _list_names(item)), None)
-        else:
-            data = get_nested(data, (part,))
-    return data
-
-
-def _list_names(item: Any) -> list[Any]:
-    if not isinstance(item, dict):
-        return [item]
-    return [*(item[key] for key in ("name", "outcome") if key in item), *_get_targets(item)]
-
-
-def _get_targets(rule: dict[str, Any]) -> dict[str, float]:
-    return get_entries(rule, "to") or {rule.get("to", "leave"): 1.0}
 
 
 def try_to_build(document: Document) -> Journey | None:
@@ -288,7 +269,7 @@ class Replacement:
         restored, means = [], {}
         for number, rule in enumerate(new):
             for route in _split_shares(rule):
-                alike = [each for each in old if route["to"] in _get_targets(each)]
+                alike = [each for each in old if route["to"] in get_targets(each)]
                 earlier: dict[str, Any] = max(alike, key=partial(_rate_likeness, new=route), default={})
                 path = (*loc, earlier.get("name") or earlier.get("outcome") or route["to"])
                 lost = {key: earlier[key] for key in _ROUTE_DETAILS if key in earlier and key not in route}
@@ -349,7 +330,7 @@ def _describe_shape(data: dict[str, Any]) -> str:
 def _split_shares(rule: dict[str, Any]) -> Iterator[dict[str, Any]]:
     """Yield a rule's routes as rules of their own, each of which applies to those who remain."""
     remaining = 1.0
-    for target, part in _get_targets(rule).items():
+    for target, part in get_targets(rule).items():
         share = part * rule.get("probability", 1)
         probability = round(share / remaining, 4) if remaining > share else 1
         remaining -= share

@@ -9,6 +9,7 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import Patch
 from journeysim.journey.yaml.document import Document, FilePosition, NodePosition, adopt_names
 from journeysim.language import lazy_format
 from journeysim.scenario.file_format import VariantFile
@@ -23,6 +24,9 @@ from journeysim.scenario.scenario_loader import (
     to_file_entry,
     validate_format,
     what_if,
+)
+from journeysim.scenario.shared_changes import (
+    builds_on,
 )
 from journeysim.word_of_mouth_models import MODELS
 
@@ -141,8 +145,12 @@ def add_changes(scenario: Scenario, changes: Changes) -> Scenario:
 def _extend_source(source: ScenarioSource, changes: Changes, argument: str) -> ScenarioSource:
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached, argument)
-    paths = [parse_change(change).parts for change in added]
-    remaining = [change for change in source.changes if parse_change(change).parts not in paths]
+    later = [*map(parse_change, added)]
+
+    def is_replaced(earlier: Patch) -> bool:
+        return any(each.parts == earlier.parts and not builds_on(each, earlier) for each in later)
+
+    remaining = [change for change in source.changes if not is_replaced(parse_change(change))]
     document = replace(source.document, attached=attached)
     return replace(source, document=document, changes=(*remaining, *added))
 

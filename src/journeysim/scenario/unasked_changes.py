@@ -15,14 +15,14 @@ from statistics import fmean
 from typing import Any, NamedTuple
 
 from journeysim.errors import Problem, format_inline_value
+from journeysim.journey.patching.edits import Edit, list_spellings, look_up
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import translate_path
 from journeysim.journey.schema.patches import REMOVE, Patch, split_path
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
 from journeysim.journey.yaml.scalars import is_duration
 from journeysim.language import gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.market.settings import MarketFile
-from journeysim.scenario.replacements import Loss, Replacement, format_path, look_up, try_to_build
+from journeysim.scenario.replacements import Loss, Replacement, format_path, try_to_build
 
 _MAX_LISTED = 4
 
@@ -45,14 +45,6 @@ class UnaskedChange:
         return {"option": self.option or None, "path": self.path, **texts, "instead": dict(self.changes)}
 
 
-class Edit(NamedTuple):
-    """A change, with the completed document before and after it."""
-
-    patch: Patch
-    before: Document
-    after: Document
-
-
 class Overreach(NamedTuple):
     """What a change loses, whether or not that had any effect."""
 
@@ -69,8 +61,8 @@ def inspect_map_edits(
     for patch, before, after in edits:
         others = (each for each in patches if each is not patch)
         # An earlier change cannot confirm the loss of what it has set itself.
-        later = [each for each in others if _is_own(each) >= _is_own(patch)]
-        named = [tuple(path) for each in later for path in _list_spellings(each, before)]
+        later = [each for each in others if each.is_own >= patch.is_own]
+        named = [tuple(path) for each in later for path in list_spellings(each, before)]
         is_converted = (
             patch.parts[:3:2] == ["staff", "count"] and patch.parts[3:]
         )  # the shifts, to headcounts
@@ -81,7 +73,7 @@ def inspect_map_edits(
             yield Overreach(patch, losses, replacement.lines)
         yield from _find_added_staff(Edit(patch, before, after), journey, named)
         yield from _find_overridden_patience(Edit(patch, before, after))
-    for is_own, layer in groupby(edits, lambda each: _is_own(each.patch)):
+    for is_own, layer in groupby(edits, lambda each: each.patch.is_own):
         yield from _find_changed_bookings([*layer], journey, keeps_demand=is_own)
 
 
@@ -92,26 +84,12 @@ def inspect_market_changes(market: Any, patches: Sequence[Patch]) -> Iterator[Ov
         if isinstance(patch.value, dict) and isinstance(look_up(market, loc), dict):
             changed = with_nested(market, loc, patch.value)
             replacement = Replacement(Document(market, ""), Document(changed, ""), MarketFile)
-            later = [each for each in patches if each is not patch and _is_own(each) >= _is_own(patch)]
+            later = [each for each in patches if each is not patch and each.is_own >= patch.is_own]
             named = [tuple(each.parts[1:]) for each in later]
             losses = [each for each in replacement.losses if not _is_named(each, named)]
             yield Overreach(replace(patch, path=format_path(loc)), losses, replacement.lines)
         if patch.value is not REMOVE:
             market = with_nested(market, loc, patch.value)
-
-
-def was_replaced(patch: Patch, edits: Sequence[Edit]) -> bool:
-    """Return whether a change removes what another has already dropped, as ``count`` drops ``shifts``."""
-    if patch.value is not REMOVE or not edits:
-        return False
-
-    def has_key(document: Document) -> bool:
-        return any(look_up(document.data, path) is not None for path in _list_spellings(patch, document))
-
-    # An option that confirms the loss of shifts also suits a map that never had any.
-    count = [*patch.parts[:2], "count"] if patch.parts[2:] == ["shifts"] else None
-    was_there = any(has_key(each.before) or each.patch.parts == count for each in edits)
-    return was_there and not has_key(edits[-1].after)
 
 
 def list_confirmations(entry: Mapping[str, Any]) -> list[str]:
@@ -134,14 +112,6 @@ def list_real_removals(entry: Mapping[str, Any]) -> list[str]:
     """Return the paths under an option's ``remove`` that change something."""
     confirmations = list_confirmations(entry)
     return [path for path in entry.get("remove", ()) if path not in confirmations]
-
-
-def _is_own(patch: Patch) -> bool:
-    return patch.loc[:1] in (("options",), ("grid",))
-
-
-def _list_spellings(patch: Patch, document: Document) -> list[list[str]]:
-    return [patch.parts, translate_path(document.data, patch.parts, patch.value)]
 
 
 def _is_named(loss: Loss, paths: Iterable[Loc]) -> bool:

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, Problem
-from journeysim.journey.patching.changes import parse_setting, read_patches, read_removals
+from journeysim.journey.patching.changes import parse_setting, read_removals
 from journeysim.journey.schema.patches import REMOVE, Patch
 from journeysim.journey.schema.problems import make_problem, sort_problems
 from journeysim.journey.yaml.document import Document, Loc, get_nested
@@ -23,6 +23,11 @@ from journeysim.scenario.grid import SHARED_KEY_MESSAGE, expand_grid, name_varia
 from journeysim.scenario.key_uses import SHARED_MARKET_KEYS
 from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
 from journeysim.scenario.scenario import Scenario, Variant
+from journeysim.scenario.shared_changes import (
+    read_shared_patches,
+    write_shared_changes,
+)
+from journeysim.scenario.typed_changes import to_saved_value
 
 
 def load_variants(
@@ -113,7 +118,7 @@ def _read_patches(document: Document, loc: Loc) -> list[Patch]:
     """
     entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
-        return [*read_patches(document, loc), *read_removals(document, loc)]
+        return [*read_shared_patches(document, loc), *read_removals(document, loc)]
     patches = []
     for number, setting in enumerate(entry):
         place = document.where((*loc, number))
@@ -172,15 +177,16 @@ def _resolve_variant(
     """Return the settings and files to save for one alternative set of assumptions."""
     map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
     market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
+
+    def relocate(patch: Patch) -> Any:
+        files = market_files if patch.parts[0] == "market" else map_files
+        return files.relocate_patch(patch.path, to_saved_value(patch.path, patch.value))
+
     entry = {
         "description": get_nested(document.data, ("variants", name, "description")),
-        "set": {
-            patch.path: (market_files if patch.parts[0] == "market" else map_files).relocate_patch(
-                patch.path, patch.value
-            )
-            for patch in patches
-            if patch.value is not REMOVE
-        },
+        **write_shared_changes(
+            (patch.path, relocate(patch)) for patch in patches if patch.value is not REMOVE
+        ),
         "remove": [patch.path for patch in patches if patch.value is REMOVE],
     }
     return {key: value for key, value in entry.items() if value}, map_files.by_name | market_files.by_name

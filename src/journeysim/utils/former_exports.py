@@ -226,7 +226,8 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "journey.yaml.other_loaders": "explain_misread_values",
         "journey.yaml.reader": "parse_document parse_leniently read_document read_leniently",
         "journey.yaml.document": (
-            "Document FilePosition Loc NodePosition WriterVersion adopt_names format_loc get_nested overlaps_any"
+            "Document FilePosition Loc NodePosition WriterVersion adopt_names format_loc get_nested "
+            "overlaps_any"
         ),
         "journey.yaml.scalars": (
             "Boolean Count DateText Duration FACTOR_LIMITS Id MAX_COUNT MAX_KINDS MAX_NAME_LENGTH MapOrFile "

@@ -10,12 +10,12 @@ from numbers import Real
 from typing import Any
 
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems
-from journeysim.journey.patching.documents import add_to_new_value
-from journeysim.journey.schema.patches import ADD_DURATION, REMOVE, Patch, join_path, to_plain_data
+from journeysim.journey.patching.arithmetic import add_to_new_value
+from journeysim.journey.schema.patches import REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.signs import write_addition
 from journeysim.journey.yaml.document import Document, FilePosition, Loc, adopt_names, get_entries, get_nested
-from journeysim.journey.yaml.reader import parse_document
-from journeysim.journey.yaml.scalars import as_calendar_days, is_duration
+from journeysim.journey.yaml.reader import parse_setting_value
 
 CHANGE_KEYS = ("set", "add", "remove")
 
@@ -31,28 +31,23 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
         If an amount is not a number, a duration or a percentage, or cannot be added to the new value.
     """
     patches = {
-        path: Patch(path, _read_signed_duration(path, value), None, document, (*loc, "set", path))
+        path: Patch(path, value, None, document, (*loc, "set", path))
         for path, value in get_entries(document.data, *loc, "set").items()
     }
     problems = []
     for path, amount, at in _iter_amounts(document, (*loc, "add")):
-        change = _to_relative_change(amount)
+        parts = Patch(path, amount).parts
+        change = _to_relative_change(parts, amount)
         if change is None:
             problem = "a number, a duration or a percentage is required"
             problems.append(make_problem(document, at, problem, preview_value(amount), "for example 1"))
-        elif path in patches and (change := add_to_new_value(patches[path].value, change)) is None:
+        elif path in patches and (change := add_to_new_value(parts, patches[path].value, change)) is None:
             problem, hint = "this path is changed under both set and add", "keep only one of the changes"
             problems.append(make_problem(document, at, problem, hint=hint, key=True))
         else:
             patches[path] = Patch(path, change, None, document, at)
     raise_if_problems(problems)
     return list(patches.values())
-
-
-def _read_signed_duration(path: str, value: Any) -> Any:
-    """Return a value such as ``+1 min`` as a relative change, except for lateness, which has a sign."""
-    is_signed = is_duration(as_calendar_days(value) or value) and value.startswith(("+", "-"))
-    return f"{ADD_DURATION}{value}" if is_signed and "lateness" not in path else value
 
 
 def _iter_amounts(document: Document, loc: Loc, prefix: str = "") -> Iterator[tuple[str, Any, Loc]]:
@@ -65,16 +60,13 @@ def _iter_amounts(document: Document, loc: Loc, prefix: str = "") -> Iterator[tu
             yield path, amount, (*loc, key)
 
 
-def _to_relative_change(amount: Any) -> str | None:
+def _to_relative_change(parts: list[str], amount: Any) -> str | None:
     """Return an amount in the notation of ``set``, such as ``+1``, or None if it is not an amount."""
     if isinstance(amount, Real) and not isinstance(amount, bool):
         amount = f"{float(amount):+.12f}".rstrip("0").rstrip(".")
     elif isinstance(amount, timedelta):
         amount = to_plain_data(amount)
-    if is_duration(as_calendar_days(amount) or amount):
-        return f"{ADD_DURATION}{amount}"
-    match = re.fullmatch(r"([+-]?)([0-9]+(?:\.[0-9]+)?%?)", amount) if isinstance(amount, str) else None
-    return None if match is None else f"{match[1] or '+'}{match[2]}"
+    return write_addition(parts, amount) if isinstance(amount, str) else None
 
 
 def read_removals(document: Document, loc: Loc) -> list[Patch]:
@@ -127,7 +119,7 @@ def parse_setting(setting: str) -> Patch:
         If there is no ``=``, or the value is not strict YAML.
     """
     path, text, file = split_setting(setting, "--set")
-    return build_patches({"set": {path: parse_setting_value(path, text, file)}}, file)[0]
+    return build_patches({"set": {path: parse_setting_value(text, file)}}, file)[0]
 
 
 def split_setting(setting: str, flag: str) -> tuple[str, str, str]:
@@ -141,9 +133,3 @@ def split_setting(setting: str, flag: str) -> tuple[str, str, str]:
     if not match.group(2).strip():
         raise InputError.at(file, "the value after = is missing", hint="add a value, or {} for an empty one")
     return match.group(1).strip(), match.group(2).strip(), file
-
-
-def parse_setting_value(path: str, text: str, file: str) -> Any:
-    """Parse a value from the command line as strict YAML, keeping the sign of a relative change."""
-    written = re.sub(r"(?<=[:\s])\+\d+(?=\s*[,}])", r'"\g<0>"', text) if path.endswith(".count") else text
-    return text if re.fullmatch(r"\+[0-9]+(\.[0-9]+)?", text) else parse_document(written, file).data

@@ -1,8 +1,8 @@
-"""Applies patches to a whole map, and keeps its recorded days and measurements where they still hold."""
+"""Keeps a changed map's recorded days and measurements where they still hold."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -10,8 +10,6 @@ from pydantic import ValidationError
 
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import REFERENCE_WEEK
-from journeysim.journey.load import build_journey, require_unedited
-from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.schema.demand import Arrivals
 from journeysim.journey.schema.model import Journey
@@ -19,8 +17,6 @@ from journeysim.journey.schema.patches import (
     REMOVE,
     Patch,
     join_path,
-    parse_staff_delta,
-    sort_roster_removals_first,
 )
 from journeysim.journey.schema.recorded_days import (
     RECORDED_KEY,
@@ -28,7 +24,8 @@ from journeysim.journey.schema.recorded_days import (
     use_recorded_days,
     use_typical_days,
 )
-from journeysim.journey.schema.sketch import complete_map, to_short_map
+from journeysim.journey.schema.signs import parse_staff_delta
+from journeysim.journey.schema.sketch import complete_map
 from journeysim.journey.yaml.document import Document, get_nested
 
 _SHARE_DRIFT_TOLERANCE = 0.05
@@ -185,15 +182,13 @@ def _collapse_if_equal(shares: dict[str, float]) -> float | dict[str, float]:
     return next(iter(shares.values())) if len({*shares.values()}) == 1 else shares
 
 
-def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
-    """Apply changes to a journey map, including its recorded historical arrivals and rosters.
+def carry_recorded_days(document: Document, patched: Document, patches: Sequence[Patch]) -> Document:
+    """Return a changed map with the same changes made to its recorded arrivals and rosters.
 
     The recorded days are dropped if they are incompatible with the changes.
     """
-    patches = tuple(patches)
-    patched = apply_patches(document, patches)
     if not has_recorded_days(patched):
-        return drop_orphaned_measurements(document, patched)
+        return patched
     if not can_patch_recorded_days(document, patches):
         return use_typical_days(patched)
     days = use_recorded_days(document)
@@ -209,16 +204,3 @@ def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
     log = {"from_log": changed["arrivals"]["from_log"]}
     recorded = {**patched.data[RECORDED_KEY], "arrivals": log, "staff": rosters}
     return replace(patched, data={**patched.data, "needs": changed["needs"], RECORDED_KEY: recorded})
-
-
-def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable[str]) -> Journey:
-    """Apply changes to a journey map and validate the result.
-
-    This implements `Journey.patched`.
-    """
-    require_unedited(journey)
-    changes = build_patches(patches, "patch", remove)
-    document = to_short_map(journey.document) if journey.is_sketch else journey.document
-    return build_journey(
-        patch_map(document, sort_roster_removals_first(changes)), as_sketch=journey.is_sketch
-    )

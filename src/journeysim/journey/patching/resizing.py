@@ -15,10 +15,11 @@ from journeysim.errors import InputError
 from journeysim.journey.checks.routes import compute_case_steps
 from journeysim.journey.checks.workload import compute_arrival_mix
 from journeysim.journey.load import build_journey
+from journeysim.journey.patching.whole_days import keep_whole_days
 from journeysim.journey.schema.distributions import MAX_INLINE_VALUES, Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import replace_working_days
-from journeysim.journey.yaml.document import Document, Loc, get_nested, with_nested
+from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, make_value_error, parse_duration
 
 
@@ -44,7 +45,14 @@ class WrittenDistribution:
         """Return the distribution as plain data, with every duration multiplied by a factor."""
         if factor < 0:
             raise make_value_error("this change makes the duration negative")
-        return scale_distribution(self._loaded, self._data, factor) if factor else {"constant": "0 min"}
+        if factor in (0, 1):
+            return get_entries(self.document.data, *self.loc) if factor else {"constant": "0 min"}
+        scaled = scale_distribution(self._loaded, self._data, factor)
+        if "after" not in self.loc[3:]:
+            return scaled
+        return keep_whole_days(
+            self._loaded, scaled, factor, "working days" if self.in_working_days else "days"
+        )
 
     def set_mean(self, mean: Any) -> dict[str, Any]:
         """Return the distribution scaled to a mean, such as ``4 min``."""

@@ -38,6 +38,8 @@ from journeysim.journey.schema.key_hints import is_change_path
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.rewriter import MapRewriter
+from journeysim.journey.schema.signs import parse_sign
+from journeysim.journey.schema.touchpoints import RoutingRule
 from journeysim.journey.yaml.document import (
     Document,
     Loc,
@@ -68,6 +70,8 @@ ARRIVAL_RATE = (
 DAILY = re.compile("day$|天")
 OWN_QUEUE = "own queue"
 """The kind of `Implied` value that replaces a mapping under a step's ``queue``."""
+ONLY_RULE = ""
+"""Stands in a translated path for a step's single routing rule, which needs no name."""
 UNNAMED_FAMILIES = {
     ("mean", "sd"): "gamma",
     ("mean", "cv"): "gamma",
@@ -276,6 +280,10 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
             queue = get_nested(data, parts[:3])
             if str(queue) in get_entries(data, "queues") and queues.count(queue) == 1:
                 return translate_path(data, ["queues", queue, *rest], value)
+        case ["touchpoints", _, "next", *inner] if keys := _find_in_only_rule(
+            get_nested(data, parts[:3]), inner
+        ):
+            return [*parts[:3], ONLY_RULE, *keys]
         case [*outer, key] if len(family := [*get_entries(data, *outer)]) == 1:
             if (
                 key not in Distribution.model_fields
@@ -286,8 +294,18 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
     return parts
 
 
+def _find_in_only_rule(rules: Any, keys: list[str]) -> list[str]:
+    """Return the keys within a step's single rule, if a path goes straight to its share or setting."""
+    rule = get_entries(rules, 0) if isinstance(rules, list) and len(rules) == 1 else {}
+    if not (rule and keys) or keys[0] in rule.values():
+        return []
+    if keys[0] in RoutingRule.model_fields:
+        return keys
+    return ["to", *keys] if len(keys) == 1 and keys[0] in get_entries(rule, "to") else []
+
+
 def _is_number_or_change(value: Any) -> bool:
-    return isinstance(value, int | float) or (isinstance(value, str) and value.startswith(("+", "-")))
+    return isinstance(value, int | float) or parse_sign(value) is not None
 
 
 def _find_first_path(value: Any) -> str:

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any
 
@@ -74,18 +74,17 @@ def complete_map(document: Document, *, as_sketch: bool = False) -> Document:
     return completer.document
 
 
-def extend_map(document: Document) -> Document:
-    """Complete a map that is being changed, so that the next change can refer to what it implies."""
-    if not document.implied:
-        return complete_map(document)
-    completer = _Completer(document)
-    completer.fill()
-    extended = completer.document
-    if HOURLY_ARRIVALS in extended.implied.keys() - document.implied.keys():
-        # A new daily number holds for the final opening hours, even if these are changed after it.
-        rate = extended.implied[HOURLY_ARRIVALS]._replace(default="")
-        return replace(extended, implied={**extended.implied, HOURLY_ARRIVALS: rate})
-    return extended
+def recomplete_map(document: Document) -> Document:
+    """Complete a map afresh after a change, so that the next change never sees an outdated default.
+
+    Only a new step's place in the written order waits for the last change, because a route may follow.
+    """
+    completed = complete_map(document)
+    data, implied = completed.data, dict(completed.implied)
+    for loc, each in completed.implied.items():
+        if each.default == "order" and not document.is_default(loc):
+            data = with_nested(data, loc, implied.pop(loc).written)
+    return replace(completed, data=data, implied=implied)
 
 
 def to_short_map(document: Document) -> Document:
@@ -132,7 +131,7 @@ def _as_list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [] if value is None else [value]
 
 
-def _list_names(value: Any) -> list[str]:
+def list_names(value: Any) -> list[str]:
     """Return the names in a value such as ``serves``, whose entries can have settings."""
     names = (next(iter(each), None) if isinstance(each, dict) else each for each in _as_list(value))
     return [name for name in names if isinstance(name, str)]
@@ -151,14 +150,25 @@ def _convert_rate(rate: str, hours: Any) -> float | dict[str, float] | None:
     return _spread_over_hours(customers, hours) if DAILY.search(rate) else customers
 
 
+@cache
+def _build_adapters() -> tuple[TypeAdapter[Hours], TypeAdapter[float | dict[str, float]]]:
+    """Return the validators of opening hours and of daily arrivals, which are slow to build."""
+    return TypeAdapter(HoursByDay), TypeAdapter(PerDay)
+
+
+def read_hours(hours: Any) -> Hours:
+    """Return a map's opening hours, or raise `ValidationError`."""
+    return _build_adapters()[0].validate_python(hours or DEFAULT_HOURS)
+
+
 def _spread_over_hours(per_day: Any, hours: Any) -> float | dict[str, float] | None:
     """Return the hourly rate of daily arrivals, by day if the numbers or the opening hours differ.
 
     The result is None if a number is for days such as ``15th``, whose length varies.
     """
     try:
-        lines = TypeAdapter[Hours](HoursByDay).validate_python(hours or DEFAULT_HOURS).lines
-        per_day = TypeAdapter[float | dict[str, float]](PerDay).validate_python(per_day)
+        lines = read_hours(hours).lines
+        per_day = _build_adapters()[1].validate_python(per_day)
     except ValidationError:  # invalid values are reported where they are written
         return 1.0
     open_min = {days: sum(end - start for start, end in line.spans) for days, line in lines.items() if line}
@@ -340,14 +350,14 @@ class _Completer(FormTranslator):
         lines = [name for name, line in self._list_entries("queues") if line.get("line_group") == queue]
         if not lines:
             self._assume(("queues", queue), {}, cause=cause)
-        for name in _list_names(self._get(*cause)):
+        for name in list_names(self._get(*cause)):
             self._assume(("staff", name), {}, cause=cause)
             if not isinstance(group := self._get("staff", name), dict):
                 continue
             if _HEADCOUNT_KEYS.isdisjoint(group):
                 self._assume(("staff", name, "count"), 1, "count")
             serves = group.get("serves")
-            if added := [line for line in lines or [queue] if line not in _list_names(serves)]:
+            if added := [line for line in lines or [queue] if line not in list_names(serves)]:
                 self._put(("staff", name, "serves"), [*_as_list(serves), *added], cause=cause)
                 if serves is not None and self._implied["staff", name, "serves"].written is None:
                     self._assume(("staff", name, "takes"), "longest_wait")
@@ -355,7 +365,7 @@ class _Completer(FormTranslator):
     def _declare_queues(self) -> None:
         """Declare each queue that both a step and a staff group name. A misspelt one is named only once."""
         served = {
-            name for _, group in self._list_entries("staff") for name in _list_names(group.get("serves"))
+            name for _, group in self._list_entries("staff") for name in list_names(group.get("serves"))
         }
         groups = [line.get("line_group") for _, line in self._list_entries("queues")]
         for name, step in self._list_entries("touchpoints"):

@@ -205,14 +205,11 @@ def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[
             yield Problem(place.file, place.line, place.column, format_loc(loc), problem, "", hint)
 
 
-def drop_outdated_labels(before: Document, after: Document, loaded: Document) -> Document:
-    """Remove the display labels that are out of date after a journey map has changed.
-
-    ``loaded`` is ``after`` without the defaults that only an earlier one of the changes implied.
-    """
+def drop_outdated_labels(before: Document, after: Document) -> Document:
+    """Remove the display labels that are out of date after a journey map has changed."""
     if not get_entries(after.data, "labels"):
         return after
-    old, new = collect_map_texts(before.data), collect_map_texts(loaded.data)
+    old, new = collect_map_texts(before.data), collect_map_texts(after.data)
     outdated: list[Loc] = [
         ("labels", language, section, name)
         for language, section, name in _iter_labels(after.data)

@@ -60,9 +60,11 @@ _KEY_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
 """Pattern for a key that has swallowed its value: a colon followed by a bracket or quotation mark."""
 
 
-def parse_yaml(text: str, file_name: str, folder: Path | None) -> tuple[Document, list[Problem]]:
+def parse_yaml(
+    text: str, file_name: str, folder: Path | None, *, is_change: bool = False
+) -> tuple[Document, list[Problem]]:
     """Return the valid parts of a text with the problems found, or raise `InputError` for its syntax."""
-    reader = _YamlReader(text, file_name)
+    reader = _YamlReader(text, file_name, is_change=is_change)
     try:
         data = reader.read()
     except yaml.MarkedYAMLError as error:
@@ -175,7 +177,8 @@ class _YamlReader:
     Each value is stored as soon as it is read, so partial results survive a later syntax error.
     """
 
-    def __init__(self, text: str, file: str) -> None:
+    def __init__(self, text: str, file: str, *, is_change: bool = False) -> None:
+        self._is_change = is_change  # whether the whole text is the value of a change
         self.file = file
         self.problems: list[Problem] = []
         self.marks: dict[Loc, NodePosition] = {}
@@ -277,11 +280,12 @@ class _YamlReader:
             return None
         self._record_spacing_mistakes(event, loc)
         try:
-            return text if _is_increment(text, loc) else parse_scalar(text)
+            value = parse_scalar(text)
         except ValueError as error:
             hint = "remove the key" if text in _NULL else ""
             self._add_problem(event, loc, error.args[0], text[:40], hint)
             return None
+        return text if text.startswith("+") and (self._is_change or _is_in_change(loc)) else value
 
     def _record_spacing_mistakes(self, event: Any, loc: Loc) -> None:
         """Record a possible syntax mistake if a string looks like mistyped ``key: value`` lines.
@@ -429,13 +433,14 @@ class _YamlReader:
         raise InputError(self.problems)
 
 
-def _is_increment(text: str, loc: Loc) -> bool:
-    """Return whether a YAML number such as ``+1`` means a relative change to a setting.
-
-    This is the case for the value of a patch.
-    """
-    if loc[2:] and loc[0] in ("options", "variants") and ("." in str(loc[2]) or loc[2] == "margin_per_year"):
-        loc = ("set", *loc[2:])  # a change without set; the margin is the only number at the top of a map
-    keys = loc[-3:-1]
-    is_by_day = keys[:1] == ("set",) and str(keys[-1]).endswith(".count")
-    return text.startswith("+") and (keys[-1:] == ("set",) or "grid" in keys or is_by_day)
+def _is_in_change(loc: Loc) -> bool:
+    """Return whether a value is part of a change, where a number such as ``+1`` must keep its sign."""
+    match loc:
+        case ("options" | "variants", _, "add", *_):
+            return False
+        case ("options" | "variants", _, str(key), *inner):
+            # Here a change needs no set. The margin is the only number at the top of a map.
+            return bool(inner) or "." in key or key == "margin_per_year"
+        case ("set" | "set_before" | "grid", _, *_):
+            return True
+    return "set" in loc[:-1] and "touchpoints" not in loc[: loc.index("set")]

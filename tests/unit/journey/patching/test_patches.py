@@ -232,7 +232,7 @@ def nested(depth: int) -> list[Any]:
         ({1, 2}, "a value of type set cannot be used in a map"),
         (b"5", "a value of type bytes cannot be used in a map"),
         ("\ud800", "invalid Unicode character"),
-        ({"09:00": -1}, "a number of 0 or more is required, found -1"),
+        ({"09:00": 1.5}, "a whole number is required, found 1.5"),
         ("5", 'a whole number is required, found "5", hint: write 5'),
         (nested(45), "nested more than"),
     ],
@@ -280,7 +280,7 @@ scenario: x
 options:
   Fewer:
     set:
-      staff.tellers.count: {09:00: 3, 10:00: -4}
+      staff.tellers.count: {09:00: 3, 10:00: 1.5}
       touchpoints.welcome.servce: {constant: 1 min}
   Worse:
     set:
@@ -306,9 +306,7 @@ def test_errors_point_at_patching_file(city: Journey) -> None:
     first = read_patches(scenario, ("options", "Fewer"))[:1]
     with pytest.raises(InputError) as caught:
         build_journey(apply_patches(city.document, first))
-    assert str(caught.value).startswith(
-        "scenario.yaml:5:46: staff.tellers.count.10:00: a number of 0 or more"
-    )
+    assert str(caught.value).startswith("scenario.yaml:5:46: staff.tellers.count.10:00: a whole number")
     with pytest.raises(InputError) as caught:
         build_journey(apply_patches(city.document, read_patches(scenario, ("options", "Worse"))))
     assert str(caught.value).startswith(

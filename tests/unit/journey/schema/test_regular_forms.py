@@ -122,16 +122,17 @@ def test_a_range_of_working_days_counts_working_days_and_can_be_scaled():
     journey = load_journey(change(AFTER, "2-6 working days"))
     (rule,) = journey.set("touchpoints.kiosk.next.desk.after", "-50%").touchpoints["kiosk"].next
     assert rule.in_working_days
-    assert [part.of.constant / 1440 for part in rule.after.mixture] == [1, 1.5, 2, 2.5, 3]
+    assert [part.of.constant / 1440 for part in rule.after.mixture] == [1, 2, 3]
+    assert rule.after.mean_min() == pytest.approx(2 * 1440)
 
 
 @pytest.mark.parametrize(
     ("path", "value", "minutes"),
-    [(TIME, "+1 min", 4), (TIME, "-60 s", 2), (f"{TIME}.mean", "+1 min", 4), ("patience", "+5 min", 5)],
+    [(TIME, "+1 min", 4), (TIME, "-60 s", 2), (f"{TIME}.mean", "+1 min", 4)],
 )
 def test_a_duration_with_a_sign_is_a_relative_change(path, value, minutes):
     journey = load_journey(read(MAP)).set(path, value)
-    assert (journey.patience or journey.touchpoints["desk"].service_time).mean_min() == minutes
+    assert journey.touchpoints["desk"].service_time.mean_min() == minutes
 
 
 def test_an_afternoon_on_the_twelve_hour_clock_is_not_hinted_as_night():

@@ -202,9 +202,9 @@ def test_dotted_paths_are_quoted_where_needed() -> None:
 def test_python_and_c_loaders_agree(loader: str, monkeypatch: pytest.MonkeyPatch) -> None:
     import yaml
 
-    from journeysim.journey.yaml import reader
+    from journeysim.journey.yaml import parser
 
-    monkeypatch.setattr(reader, "_LOADER", yaml.Loader if loader == "pure" else yaml.CLoader)
+    monkeypatch.setattr(parser, "_LOADER", yaml.Loader if loader == "pure" else yaml.CLoader)
     document = parse_document("a: {09:00: 3, 12:30: [x, '5']}\nb:\n  - no\n  - {c: 1e2}\n", "x")
     assert document.data == {"a": {"09:00": 3, "12:30": ["x", "5"]}, "b": ["no", {"c": 100.0}]}
     assert place(document, ("b", 1, "c")) == (4, 9)

@@ -1,0 +1,83 @@
+"""The route that a map takes from its file to a changed `Journey`, whichever way the changes came in."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from journeysim.errors import InputError, raise_if_problems
+from journeysim.journey.load import require_unedited, validate_map
+from journeysim.journey.patching.changes import build_patches
+from journeysim.journey.patching.documents import apply_patches
+from journeysim.journey.patching.edits import Edit, EditLog, order_changes, was_replaced
+from journeysim.journey.patching.maps import carry_recorded_days, drop_orphaned_measurements
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import Patch
+from journeysim.journey.schema.short_forms import expand_percentages
+from journeysim.journey.schema.sketch import complete_map, to_short_map
+from journeysim.journey.yaml.document import Document
+
+
+def load_changed_map(
+    written: Document,
+    patches: Iterable[Patch],
+    log: EditLog,
+    update_records: Callable[[Document], Document],
+    *,
+    as_sketch: bool = False,
+) -> Journey:
+    """Read a map, change it, complete it and validate it.
+
+    Parameters
+    ----------
+    written : the map as its file has it.
+    log : receives each change. One that fails is left out, so that other errors are found too.
+    update_records : brings what a fit has left in the map into line with the changes.
+
+    Raises
+    ------
+    InputError
+        If the changed map is invalid.
+    """
+    document = written
+    # An option's own changes meet the shared ones as if these were written in the file.
+    for layer in order_changes(patches):
+        document = _read_map(document)
+        for patch in layer:
+            document = _change_map(document, patch, log)
+    document = complete_map(update_records(document), as_sketch=as_sketch)
+    return validate_map(document, as_sketch=as_sketch)
+
+
+def _read_map(written: Document) -> Document:
+    """Return a map with all the values that are in effect, whether written, inherited or assumed."""
+    return expand_percentages(complete_map(written), Journey)
+
+
+def _change_map(before: Document, patch: Patch, log: EditLog) -> Document:
+    if was_replaced(patch, log.edits):
+        return before
+    try:
+        after = drop_orphaned_measurements(before, apply_patches(before, (patch,)))
+    except InputError as error:
+        log.failed.append(patch)
+        log.problems += error.problems
+        return before
+    log.edits.append(Edit(patch, before, after))
+    return after
+
+
+def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable[str]) -> Journey:
+    """Apply changes to a journey map and validate the result.
+
+    This implements `Journey.patched`.
+    """
+    require_unedited(journey)
+    written, log = to_short_map(journey.document), EditLog()
+
+    def update_records(changed: Document) -> Document:
+        raise_if_problems(log.problems)
+        return carry_recorded_days(journey.document, changed, [each.patch for each in log.edits])
+
+    changes = build_patches(patches, "patch", remove)
+    return load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
