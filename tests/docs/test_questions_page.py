@@ -40,6 +40,7 @@ def check_options_differ(text: str, language: str, months: int, tmp_path: Path) 
     done = journeysim(
         *("run", str(what_if), "--json", "--jobs", "1", "--replications", "1"),
         *("--set", "market.customers=600", "--set", f"market.months={months}"),
+        *("--set", "market.warm_up_months=2"),
         *("--runs-dir", str(tmp_path / "run")),
     )
     assert done.returncode == 0, done.stderr

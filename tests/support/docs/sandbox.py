@@ -38,6 +38,9 @@ SMALLER_FILES = {
         (r"opens: \d{4}-\d\d-\d\d$", "opens: 2027-01-05"),
         (r"^days: \d+", "days: 5"),
     ),
+    "scenarios/advisers-help.yaml": (
+        (r"^market: .*", "market: {customers: 600, months: 2, warm_up_months: 1}\nreplications: 2"),
+    ),
     "lessons/*.yaml": ((r"^market:(\n .*)+$|^year.*$", ""),),
     "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  volume_factor: 0.1"),),
 }
@@ -194,10 +197,11 @@ class Sandbox:
     def smaller(self, arguments: list[str]) -> list[str]:
         """Scale down a command's arguments, unless it only opens a saved run."""
         name = arguments[0]
-        if name == "run" and (
-            Path(arguments[1]).is_dir() or Path(arguments[1]).resolve() in self.run_in_full
-        ):
-            return arguments
+        if name == "run":
+            source = Path(arguments[1]).resolve()
+            # A question can replay every replication of a saved run.
+            if source.is_dir() or (source in self.run_in_full and "--ask" not in arguments):
+                return arguments
         if name in SEARCHES:
             arguments = [self._searched(word) for word in arguments]
         return [*arguments, *QUICK_OPTIONS.get(name, ())]
