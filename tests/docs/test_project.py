@@ -126,7 +126,13 @@ def test_ci_runs_only_make_targets(root: Path) -> None:
     script = (root / ".ci/run").read_text(encoding="utf-8")
     commands = [line for line in script.splitlines() if line and not line.startswith(("#", "set ", "cd "))]
     real_data, targets = commands[:-5], commands[-5:]
-    assert targets == ["make test", "make check &", "trap wait EXIT", "make system test-slow", "wait $!"]
+    assert targets == [
+        "make test ARGS=--durations=25",
+        "make check &",
+        "trap wait EXIT",
+        "make system test-slow ARGS=--durations=50",
+        "wait $!",
+    ]
     assert all(line == "fi" or "../shared/data" in line for line in real_data)
 
 
