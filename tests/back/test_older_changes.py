@@ -1,0 +1,119 @@
+"""A change saved by 1.0.0 opens as what that version simulated, or is named in one warning."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from tests.conftest import ROOT
+
+import journeysim
+from journeysim.journey.yaml.reader import parse_document
+from journeysim.running.older_changes import AS_TYPED_SINCE, load_saved_scenario
+from journeysim.running.older_runs import drop_removed_parameters
+from journeysim.scenario.grid import list_grid_points
+from journeysim.utils.files import to_yaml
+
+MAP = """
+journey:
+  journey: Branch
+  arrivals: {per_day: 80}
+  patience: 20 min
+  margin_per_year: 300
+  segments: {young: {share: 0.6}, old: {share: 0.4}}
+  staff: {tellers: {count: 3}, advisers: {count: 2}}
+  touchpoints:
+    counter: {service_time: 5 min, served_by: [tellers, advisers], next: advice}
+    advice: {service_time: 9 min, served_by: advisers, next: [{to: sign, after: 4-8 days}]}
+    sign: {service_time: 1 min}
+"""
+SERVICE, DELAY = "touchpoints.counter.service_time", "touchpoints.advice.next.sign.after"
+SERVES, COUNT, MARGIN = "staff.advisers.serves", "staff.tellers.count", "segments.old.margin_per_year"
+LONGER = {"hours": {"mon-fri": "09:00-19:00"}}
+
+
+def save(own, name="X", **keys):
+    return parse_document(to_yaml({"scenario": "S", "options": {name: {"set": own}}, **keys}) + MAP, "saved")
+
+
+def reopen(own, name="X", **keys):
+    return load_saved_scenario(save(own, name, **keys), AS_TYPED_SINCE - 1)
+
+
+@pytest.mark.parametrize(
+    ("path", "saved", "simulated"),
+    [
+        (SERVICE, "+1 min", "1 min"),
+        (SERVICE, "+=1 min", "+1 min"),
+        (f"{SERVICE}.mean", "+=-1 min", "-1 min"),
+        (SERVICE, {"mean": "+4 min", "sd": "1 min"}, {"mean": "4 min", "sd": "1 min"}),
+        (
+            "touchpoints.advice.next",
+            [{"to": "sign", "after": "+2 days"}],
+            [{"to": "sign", "after": "2 days"}],
+        ),
+        ("segments.old.acceptable_wait", "+=+5 min", "5 min"),
+        ("touchpoints.counter.patience", "+=+5 min", "5 min"),
+        (SERVES, ["advice"], ["advice", "counter"]),
+    ],
+)
+def test_a_plain_rewrite_restores_what_was_simulated(path, saved, simulated):
+    opened = reopen({path: saved})
+    assert opened.loaded.settings["options"]["X"]["set"] == {path: simulated}
+    assert not opened.reread_paths
+
+
+def test_a_current_run_is_not_rewritten():
+    saved = save({SERVICE: "+1 min"})
+    assert load_saved_scenario(saved, AS_TYPED_SINCE).written is saved
+
+
+@pytest.mark.parametrize(
+    ("shared", "own", "named"),
+    [
+        ({}, {DELAY: "-50%"}, [DELAY]),
+        ({}, {DELAY: "+100%"}, []),
+        ({"margin_per_year": 200}, {MARGIN: "-10%"}, [MARGIN]),
+        ({"margin_per_year": 200}, {MARGIN: 250}, []),
+        ({}, {"segments.old.patience.mean": "5 min"}, ["segments.old.patience.mean"]),
+        ({"patience.mean": "9 min"}, {"segments.old.patience": "+10%"}, []),
+        ({"arrivals.per_day": 90}, LONGER, ["arrivals.per_day"]),
+        (LONGER, {"arrivals.per_day": "+10"}, ["arrivals.per_day"]),
+        ({}, {"arrivals.per_day": 90, **LONGER}, []),
+    ],
+)
+def test_only_a_change_that_has_another_effect_is_named(shared, own, named):
+    assert [*reopen(own, set=shared).reread_paths] == named
+
+
+@pytest.mark.parametrize(("shared", "is_named"), [(5, True), ("+1", False)])
+def test_a_shared_change_to_one_branch_used_to_come_last(shared, is_named):
+    market = {"months": 1, "branches": {"North": {"customers": 3000}}}
+    opened = reopen({COUNT: "+1"}, set={f"branches.North.{COUNT}": shared}, market=market)
+    assert bool(opened.reread_paths) == is_named
+
+
+@pytest.mark.parametrize(
+    ("name", "path", "saved"),
+    [("counter.service_time=+1 min", SERVICE, "+1 min"), ("advisers.serves=[advice]", SERVES, ["advice"])],
+)
+def test_a_rewritten_option_stays_in_its_grid(name, path, saved):
+    assert [*list_grid_points(reopen({path: saved}, name).written.data)] == [name]
+
+
+def test_a_run_with_a_refused_change_opens_with_its_numbers_and_one_warning(tmp_path):
+    kept = ROOT / "tests/kept/3/runs/relative-changes-32235af4"
+    file = shutil.copytree(kept, tmp_path / "run") / "scenario.yaml"
+    # Of a capacity under `set` and a +1 from the command line, only the latter was saved.
+    file.write_text(file.read_text().replace("\nset:\n", '\nset:\n  queues.cash.capacity: "+1"\n'))
+    intact, run = journeysim.open_run(kept), journeysim.open_run(file.parent)
+    (warning,) = (note for note in run.notes if note not in intact.notes)
+    assert "queues.cash.capacity is now read differently" in warning
+    assert run.summary.equals(intact.summary)
+    assert run.scenario.settings == intact.scenario.settings
+
+
+def test_an_obsolete_parameter_is_dropped_from_the_earlier_shared_changes():
+    saved = save({}, set_before=[{"behaviour.waiting.gone": 1, COUNT: 5}], behaviour={})
+    scenario, paths = drop_removed_parameters(saved)
+    assert (scenario.data["set_before"], paths) == ([{COUNT: 5}], ("behaviour.waiting.gone",))
