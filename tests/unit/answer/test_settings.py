@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from tests.support.synthetic_runs import make_run
 
-from journeysim.answer.recommendation import describe_changes
 from journeysim.answer.wording.settings import describe_setting
+from journeysim.answer.wording.value_changes import describe_changes
 from journeysim.language import use_language
 
 
@@ -33,6 +33,7 @@ from journeysim.language import use_language
         ),
         ("behaviour.churn.contagion", 0, "behaviour.churn.contagion: 0", "behaviour.churn.contagion: 0"),
         ("touchpoints.A.moment_of_truth", True, *["touchpoints.A.moment_of_truth: true"] * 2),
+        ("arrivals.appointments.lateness", "+=+1 min", *["arrivals.appointments.lateness: +1 min"] * 2),
     ],
 )
 def test_setting_is_described_in_both_languages(path, value, english, chinese):
@@ -47,9 +48,9 @@ def test_every_change_of_an_option_is_described():
         "touchpoints.app: {stage: Transact, service_time: 1 min}, touchpoints.counter.next: [{to: app}]"
     )
     run = make_run(f"  Today: {{}}\n  Plan: {{set: {{{changes}}}}}\n", {})
-    assert describe_changes(run, "Plan") == (
+    assert describe_changes(run.scenario, *run.scenario.options, reader="page") == [
         "tellers raised from 3 to 4",
         "service time at counter set to 3 min",
         "new step app",
         "routes after counter changed",
-    )
+    ]

@@ -37,6 +37,7 @@ from journeysim.metric_table import add_metric_names, to_former_metric
 from journeysim.running.outcome import RunData
 from journeysim.running.recorded_parts import assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option
+from journeysim.scenario.values_in_effect import to_typed_value
 from journeysim.statistics import Samples, finite_or_none, paired_difference
 from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
@@ -213,7 +214,7 @@ class ComparedRun(RunData):
                 if value is None or isinstance(value, str | int | float)
                 else json.dumps(to_former_data(value, look_up_key(".Change", path).section))
                 for value in (
-                    values[path] if path in values else _get_map_value(journey, path)
+                    to_typed_value(path, values[path]) if path in values else _get_map_value(journey, path)
                     for values, journey in zip(changes.values(), maps, strict=True)
                 )
             ]

@@ -9,7 +9,6 @@ from datetime import date
 from journeysim.cli.texts import map_lines
 from journeysim.cli.texts.map_lines import Line, describe_rushes, join_clauses, list_briefly
 from journeysim.errors import Problem
-from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop, lazy_format, translate_lazy
 from journeysim.market.settings import Market
@@ -30,7 +29,6 @@ _HEADINGS = {
     "options": gettext_noop("Option"),
     "variants": gettext_noop("Variants"),
 }
-_MAX_VALUE_LENGTH = 60
 _MAX_LINES = 10
 """The length from which a section's ordinary lines are folded into one."""
 
@@ -124,23 +122,12 @@ def _describe_options(scenario: Scenario) -> Iterator[Line]:
 
 def _list_changes(scenario: Scenario, option: Option) -> list[str]:
     # The answer is slow to import, and a map alone does not need it.
-    from journeysim.answer.decision.changes import compare_definitions
-    from journeysim.answer.decision.records import Terms
-    from journeysim.answer.wording.sentences import phrase_findings
-    from journeysim.answer.wording.settings import name_setting
+    from journeysim.answer.wording.value_changes import describe_changes
 
     if option.name == scenario.baseline:
         return [_("the baseline, as above")]
-    changes = compare_definitions(scenario, scenario.baseline_option, option)
-    written, terms, clauses = scenario.settings["options"].get(option.name, {}), Terms.of(scenario), []
-    for change in changes:
-        value = format_flow_yaml(written.get("set", {}).get(change.facts.get("key")))
-        if change.kind == "complex_setting" and len(value) <= _MAX_VALUE_LENGTH:
-            clauses.append(
-                _("{key} set to {value}").format(key=name_setting(change.facts["key"]), value=value)
-            )
-        else:
-            clauses += phrase_findings([change], terms)
+    written = scenario.settings["options"].get(option.name, {})
+    clauses = describe_changes(scenario, scenario.baseline_option, option)
     clauses += [_("{path}: removed").format(path=path) for path in list_confirmations(written)]
     clauses = clauses or [_("no changes of its own")]
     costs = {_("costs {cost} a year"): option.cost_per_year, _("costs {cost} once"): option.cost_once}

@@ -14,13 +14,14 @@ from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard, get_scorecard
 from journeysim.answer.metric_columns import add_full_stop, format_money
-from journeysim.answer.recommendation import describe_changes, describe_option, describe_verdict
+from journeysim.answer.recommendation import describe_option, describe_verdict
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.short.replies import asks_for_curve
 from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.answer.wording.settings import name_setting
+from journeysim.answer.wording.value_changes import describe_changes
 from journeysim.language import _, capitalise, get_language, join_sentences, translate_name
 from journeysim.report.figures.chain import ChainImage, encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
@@ -167,9 +168,9 @@ def _tabulate(card: Scorecard, answer: ShortAnswer) -> DataTable:
 
 def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> OptionSummary:
     """Describe an option's changes or, if some have no exact words, quote its author's description."""
-    changes = describe_changes(run, option.name)
+    changes = describe_changes(run.scenario, *card.get_definition_pair(option), "page")
     if (more := len(changes) - _MAX_CHANGES) > 1:
-        changes = (*changes[:_MAX_CHANGES], _("and {n} more").format(n=more))
+        changes = [*changes[:_MAX_CHANGES], _("and {n} more").format(n=more)]
     text = add_full_stop(capitalise(_("; ").join(changes))) if changes else ""
     if option.description and (not changes or any(map(_is_vague, decide(run).options[option.name].changes))):
         text = " ".join(translate_name(option.description).split())

@@ -19,7 +19,8 @@ from journeysim.answer.remarks import (
     format_source,
 )
 from journeysim.answer.run_result import Run
-from journeysim.errors import Problem, format_inline_value
+from journeysim.answer.wording.value_changes import list_change_by_path
+from journeysim.errors import Problem
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.yaml.document import get_nested
 from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
@@ -179,7 +180,6 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
 def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
     """Build a table that describes the given what-if options and lists the settings that they change."""
     chosen = [option for option in scenario.options if option.name in names]
-    option_documents = scenario.settings.get("options", {})
     labels = [
         _("{option} (baseline)").format(option=option.name)
         if option.name == scenario.baseline
@@ -189,26 +189,25 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
     columns = {
         _("option"): labels,
         _("description"): [" ".join(translate_name(option.description).split()) for option in chosen],
-        _("changes"): [
-            "\n".join(_describe_option_changes(option, option_documents.get(option.name) or {}))
-            for option in chosen
-        ],
+        _("changes"): ["\n".join(_describe_option_changes(scenario, option)) for option in chosen],
     }
     non_empty = {heading: cells for heading, cells in columns.items() if any(cells)}
     rows = tuple(zip(*non_empty.values(), strict=True))
     return DataTable(_("Options and their changes"), tuple(non_empty), rows, words=True)
 
 
-def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> list[str]:
-    """List the changes that a what-if option makes to the baseline, one per line.
-
-    ``document`` is the option's entry in the resolved scenario.
-    """
+def _describe_option_changes(scenario: Scenario, option: Option) -> list[str]:
+    """List the changes that a what-if option makes to the baseline, one per line."""
+    document = scenario.settings["options"].get(option.name) or {}
     period, months = document.get("period"), document.get("half_life_months")
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
-        *(f"{path}: {format_inline_value(value)}" for path, value in (document.get("set") or {}).items()),
+        *(
+            line
+            for path, typed in document.get("set", {}).items()
+            for line in list_change_by_path(scenario.baseline_option, option, path, typed)
+        ),
         *(_("{path}: removed").format(path=path) for path in list_real_removals(document)),
         f"processes: {', '.join(option.processes)}" if option.processes else "",
         _("only {days}").format(days=_format_period(period)) if period else "",

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.answer.wording.value_changes import list_change_by_path
 from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
@@ -17,11 +17,12 @@ from journeysim.pages.templates import load_template
 from journeysim.report.html.first_page import encode_curve
 from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs
 from journeysim.report.workbook_cells import convert_cell
+from journeysim.scenario.shared_changes import list_shared_changes
 
 if TYPE_CHECKING:
     from xlsxwriter import Workbook
 
-_MAX_VALUE_LENGTH = 120
+_MAX_CHANGE_LENGTH = 240
 
 
 def render_variant_page(comparison: VariantComparison) -> str:
@@ -38,7 +39,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
             {
                 "name": translate_name(name),
                 "rows": options,
-                "description": _describe_variant(comparison.changes.get(name, {})),
+                "description": _describe_variant(comparison, name),
                 "answer": typeset_minus_signs(join_sentences(answer.verdict)),
                 "asked": answer.tabulate_asked(),
                 "curve": encode_curve(run),
@@ -61,13 +62,17 @@ def render_variant_page(comparison: VariantComparison) -> str:
     return f"{page}\n"
 
 
-def _describe_variant(changes: Mapping[str, Any]) -> str:
+def _describe_variant(comparison: VariantComparison, name: str) -> str:
     """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
-    changes = adopt_names(Document(changes, ""), [], "VariantFile").data
-    values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
+    changes = adopt_names(Document(comparison.changes.get(name, {}), ""), [], "VariantFile").data
+    models = {each: run.scenario.baseline_option for each, run in comparison.runs.items()}
+    unchanged = [each for each in models if comparison.changes.get(each, {}).keys() <= {"description"}]
+    # The value between two changes to one path is in no loaded model.
+    today = models[unchanged[0]] if unchanged and "set_before" not in changes else None
     parts = [
-        f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"
-        for path, text in values.items()
+        line[:_MAX_CHANGE_LENGTH] + "…" * (len(line) > _MAX_CHANGE_LENGTH)
+        for path, typed in list_shared_changes(changes)
+        for line in list_change_by_path(today, models[name], path, typed)
     ]
     parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]
     written = _("; ").join(parts) or _("The scenario without changes.")

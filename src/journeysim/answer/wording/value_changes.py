@@ -1,0 +1,111 @@
+"""An option's changes as "old → new", for ``check`` and the report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from journeysim.answer.decision.changes import compare_definitions, list_own_changes, list_settings
+from journeysim.answer.decision.records import Terms
+from journeysim.answer.estimates.comparison import OutputMedium
+from journeysim.answer.metric_columns import format_name_preview
+from journeysim.answer.wording.sentences import phrase_findings
+from journeysim.answer.wording.settings import format_value_in_effect, name_setting
+from journeysim.errors import format_inline_value
+from journeysim.journey.schema.patches import join_path
+from journeysim.language import _
+from journeysim.scenario.scenario import Option, Scenario
+from journeysim.scenario.typed_changes import find_adjustment
+from journeysim.scenario.values_in_effect import ValueChange, compare_values, split_change, to_typed_value
+
+_MAX_VALUE_LENGTH = 70
+_MAX_VALUES = 4
+"""The most values that are given for one change, which can differ by branch or have several entries."""
+
+
+def describe_changes(
+    scenario: Scenario, today: Option, option: Option, reader: OutputMedium = "terminal"
+) -> list[str]:
+    """Describe each change that an option makes, in words wherever there are any for it.
+
+    A page is read by people who do not know the file format, so it shows no mappings or unset keys.
+    """
+    written, clauses = list_own_changes(scenario, today, option), []
+    # A finding about the number of staff knows only the first branch.
+    find = compare_definitions if option.branches == 1 else list_settings
+    for finding in find(scenario, today, option):
+        path, to = finding.facts.get("key", ""), finding.facts.get("to", "")
+        is_setting = finding.kind in ("setting", "complex_setting") and path in written
+        lines = _describe_values(today, option, path, written[path], to) if is_setting else []
+        if not lines and finding.kind == "complex_setting" and _is_short(path, written[path]):
+            value = format_inline_value(written[path])
+            lines = [_("{key} set to {value}").format(key=name_setting(path, to), value=value)]
+        is_technical = any("{" in line or _("not set") in line for line in lines)
+        is_readable = lines and (reader == "terminal" or not is_technical)
+        clauses += lines if is_readable else phrase_findings([finding], Terms.of(scenario))
+    return clauses
+
+
+def _describe_values(today: Option, option: Option, path: str, typed: Any, to: str) -> list[str]:
+    changes = _fit(compare_values(today, option, path, typed))
+    return _abridge([_format_change(name_setting(each.path, to), each) for each in changes])
+
+
+def list_change_by_path(today: Option | None, option: Option, path: str, typed: Any) -> list[str]:
+    """Give a change by its path, with the old and new value if there is another option to compare with."""
+    return [line for change in split_change(path, typed) for line in _list_values(today, option, *change)]
+
+
+def _list_values(today: Option | None, option: Option, path: str, typed: Any) -> list[str]:
+    changes = _fit(compare_values(today, option, path, typed)) if today and today is not option else []
+    amount = adjustment.text if (adjustment := find_adjustment(path, typed)) else ""
+    lines = [_format_change(each.path, each, amount) for each in changes]
+    return _abridge(lines) or [_("{}: {}").format(path, format_inline_value(to_typed_value(path, typed)))]
+
+
+def _fit(changes: Sequence[ValueChange]) -> list[ValueChange]:
+    """Return changes that are short enough to read, or none at all."""
+    parts = [part for change in changes for part in _split_if_long(change)]
+    fits = all(each.old == each.new or _is_short(each.path, each.old, each.new) for each in parts)
+    return parts if fits else []
+
+
+def _split_if_long(change: ValueChange) -> Iterator[ValueChange]:
+    """Yield a change, or only the entries that differ if it has long mappings with some of the same keys."""
+    old, new = change.old, change.new
+    are_alike = isinstance(old, dict) and isinstance(new, dict) and old.keys() & new.keys()
+    if not are_alike or old == new or _is_short(change.path, old, new):
+        yield change
+        return
+    for key in old | new:
+        if old.get(key) != new.get(key):
+            path = f"{change.path}.{join_path(str(key))}"
+            yield from _split_if_long(replace(change, path=path, old=old.get(key), new=new.get(key)))
+
+
+def _is_short(path: str, *values: Any) -> bool:
+    return all(len(format_value_in_effect(path, value)) <= _MAX_VALUE_LENGTH for value in values)
+
+
+def _format_change(subject: str, change: ValueChange, amount: str = "") -> str:
+    old, new = (format_value_in_effect(change.path, value) for value in (change.old, change.new))
+    if change.is_mean:
+        old = _("mean {amount}").format(amount=old)
+    text = f"{old} → {new}"
+    if change.old == change.new:
+        text = _add_detail(text, _("unchanged")) if _is_short(change.path, change.old) else _("unchanged")
+    elif amount:
+        text = _add_detail(text, amount)
+    if change.branches:
+        subject = _add_detail(subject, format_name_preview(change.branches))
+    return _("{}: {}").format(subject, text)
+
+
+def _add_detail(text: str, detail: str) -> str:
+    return _("{name} ({detail})").format(name=text, detail=detail)
+
+
+def _abridge(lines: list[str]) -> list[str]:
+    more = len(lines) - _MAX_VALUES
+    return [*lines[:_MAX_VALUES], _("and {n} more").format(n=more)] if more > 1 else lines

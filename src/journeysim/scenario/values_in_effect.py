@@ -1,0 +1,261 @@
+"""The old and the new value of a change, looked up in the loaded options rather than in what was typed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
+from datetime import date
+from typing import Any, NamedTuple, get_args
+
+from pydantic import BaseModel
+from pydantic_core import PydanticCustomError
+
+from journeysim.journey.calendar.days import get_step_value, get_value_for_date, parse_weekdays
+from journeysim.journey.patching.draft import Draft
+from journeysim.journey.patching.paths import PathError, can_differ_by_day, locate
+from journeysim.journey.patching.resizing import WrittenDistribution
+from journeysim.journey.patching.restating import restate_change
+from journeysim.journey.schema.field_types import find_model
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.other_forms import translate_path
+from journeysim.journey.schema.patches import join_path, split_path
+from journeysim.journey.schema.short_forms import expand_percentages
+from journeysim.journey.schema.signs import Adjustment
+from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
+from journeysim.journey.yaml.scalars import (
+    Duration,
+    PositiveDuration,
+    format_map_duration,
+    is_time_like,
+    parse_time,
+)
+from journeysim.market.customers.state import OURS
+from journeysim.market.parameters.behaviour import Behaviour
+from journeysim.market.settings import Market
+from journeysim.scenario.scenario import Option
+from journeysim.scenario.shared_changes import Setting
+from journeysim.scenario.typed_changes import find_adjustment, is_relative
+from journeysim.utils.units import MINUTES_PER_DAY, WEEKDAYS
+
+_DURATIONS = [[*get_args(kind)[1:]] for kind in (Duration, PositiveDuration)]
+"""The annotations of a field whose number is in minutes."""
+_NO_CHANGE = Adjustment("+0%", factor=1)
+"""Preparing a map for this change writes out the value that any relative change would start from."""
+
+
+@dataclass(frozen=True)
+class ValueChange:
+    """The value of a setting in two options, as plain data."""
+
+    path: str
+    old: Any  # None if it is not set
+    new: Any
+    is_mean: bool = False  # whether both values are the means of distributions
+    branches: tuple[str, ...] = ()  # the branches that have these values, unless all that the path names do
+
+
+class _Value(NamedTuple):
+    written: Any
+    mean: str | None = None  # of a distribution
+
+
+def to_typed_value(path: str, saved: Any) -> Any:
+    """Return the value of a saved change without the prefix that marks an addition."""
+    return change.text if isinstance(saved, str) and (change := find_adjustment(path, saved)) else saved
+
+
+def split_change(path: str, typed: Any) -> Iterator[Setting]:
+    """Yield a change or, if it is a mapping with a relative entry, one change for each entry."""
+    if isinstance(typed, dict) and is_relative(path, typed):
+        for key, entry in typed.items():
+            yield from split_change(f"{path}.{join_path(key)}", entry)
+    else:
+        yield path, typed
+
+
+def compare_values(before: Option, after: Option, path: str, typed: Any) -> list[ValueChange]:
+    """Return the old and new value of a change, once for each group of branches that have the same.
+
+    The list is empty if the loaded option keeps no value under the path, as for a network's file.
+    """
+    old, new = (dict(_find_values(option, split_path(path), typed)) for option in (before, after))
+    by_branch = {name: _pair(path, old.get(name, _Value(None)), new[name], typed) for name in new}
+    distinct = [*{repr(each): each for each in by_branch.values()}.values()]
+    if any(each.new is None for each in distinct):
+        return []
+    if len(distinct) == 1:
+        return distinct
+    return [
+        replace(each, branches=tuple(name for name in new if by_branch[name] == each)) for each in distinct
+    ]
+
+
+def _pair(path: str, old: _Value, new: _Value, typed: Any) -> ValueChange:
+    """Compare distributions by their means, unless both are short or a new shape was typed."""
+    are_short = isinstance(old.written, str) and isinstance(new.written, str)
+    is_reshaped = isinstance(typed, dict) or (old.mean == new.mean and not is_relative(path, typed))
+    if old.mean and new.mean and not (are_short or is_reshaped):
+        return ValueChange(path, old.mean, new.mean, is_mean=True)
+    return ValueChange(path, old.written, new.written)
+
+
+def _find_values(option: Option, parts: list[str], typed: Any) -> Iterator[tuple[str, _Value]]:
+    """Yield the value at a path for each branch concerned, or once, without a name."""
+    branches = option.market.banks[OURS].branches if option.market else ()
+    maps = {branch.name: branch.journey for branch in branches} or {"": option.journey}
+    match parts:
+        case ["behaviour", *keys]:
+            yield "", _Value(_follow(option.behaviour, keys))
+            return
+        case ["market", *keys] if option.market:
+            yield "", _Value(_find_in_market(option.market, keys, typed))
+            return
+        case ["branches", entry, *parts]:
+            numbered = [name for name in maps if re.fullmatch(rf"{re.escape(entry)} \d+", name)]
+            maps = {name: maps[name] for name in ([entry] if entry in maps else numbered)}
+    distinct = {id(journey): journey for journey in maps.values()}
+    values = {key: _find_in_map(journey, option.behaviour, parts, typed) for key, journey in distinct.items()}
+    yield from ((name, values[id(journey)]) for name, journey in maps.items())
+
+
+def _find_in_market(market: Market, keys: list[str], typed: Any) -> Any:
+    ours, *rivals = market.banks
+    settings = vars(market) | {
+        "customers": sum(branch.customers for branch in ours.branches),
+        "reputation": ours.reputation,
+        "rivals": {
+            bank.name: {
+                "share": bank.share,
+                "score": bank.scores and asdict(bank.scores),
+                "reputation": bank.reputation,
+            }
+            for bank in rivals
+        },
+    }
+    value = _follow(settings, keys)
+    if keys[0] == "rivals" and not get_entries(typed).keys() <= get_entries(value).keys():
+        return None  # a rival's map and opening date are not kept as typed
+    if keys[0] == "events" and "first_viewers" in (*keys, *get_entries(value)):
+        return None  # the model has renumbered these people
+    return _merge_equal(value) if keys == ["churn_per_year"] and len(value) == len(market.segments) else value
+
+
+def _find_in_map(journey: Journey, behaviour: Behaviour, parts: list[str], typed: Any) -> _Value:
+    """Return the value at a path, starting with those that follow from several keys."""
+    if parts[:2] != ["arrivals", "per_day"]:
+        parts = translate_path(journey.document.data, parts, typed)
+    match parts:
+        case ["arrivals", "per_day", *days]:
+            return _Value(_select_times(_count_daily_arrivals(journey), days))
+        case ["staff", group, "count", *times] if group in journey.staff:
+            return _Value(_select_times(_count_staff(journey, group), times))
+        case ["staff", group, "serves"] if group in journey.staff:
+            return _Value(_to_data(journey.staff[group].served))
+        case ["staff", group, "attentive_share"] if group in journey.staff:
+            own = journey.staff[group].attentive_share
+            return _Value(behaviour.encounters.attentive_share if own is None else own)
+        case ["hours", days] if weekdays := parse_weekdays(days):
+            if weekdays.isdisjoint(day.weekday() for day in journey.calendar.open_weekdays):
+                return _Value("closed")
+    with suppress(PathError, PydanticCustomError):  # the path may exist only in the other option
+        return _read_map(journey, parts)
+    return _Value(None)
+
+
+def _read_map(journey: Journey, parts: list[str]) -> _Value:
+    """Return a value that is written, inherited or left at its default."""
+    draft = Draft(expand_percentages(journey.document, Journey), Journey)
+    restated, _change = restate_change(draft, parts, _NO_CHANGE)
+    loc = locate(draft.data, restated)
+    for depth in range(1, len(loc)):
+        if can_differ_by_day(loc[:depth]):
+            return _Value(_select_times(get_nested(draft.data, loc[:depth]), restated[depth:]))
+    if (value := draft.get_written(loc)) is None:
+        return _Value(_follow(journey, loc))
+    mean = _find_mean(draft.document, loc) if find_model(Journey, loc) else None
+    return _Value(mean if mean and parts[-1] == "mean" else value, mean)
+
+
+def _find_mean(document: Document, loc: Loc) -> str | None:
+    if (distribution := WrittenDistribution.read(document, loc)) is None:
+        return None
+    minutes = distribution._mean_min
+    if distribution.in_working_days:
+        return f"{minutes / MINUTES_PER_DAY:.6g} working days"
+    return format_map_duration(minutes)
+
+
+def _count_daily_arrivals(journey: Journey) -> Any:
+    """Return ``per_day`` as the map states it, or else as it follows from the hourly rates."""
+    if journey.arrivals.per_day is not None or journey.arrivals.per_hour is None:
+        return journey.arrivals.per_day
+    totals = {}
+    for day, hours in journey.hours_of(journey.calendar.open_weekdays).items():
+        rates = hours.steps(get_value_for_date(journey.arrivals.per_hour, journey.calendar, day))
+        total = sum(get_step_value(rates, minute) for span in hours.spans for minute in range(*span)) / 60
+        totals[WEEKDAYS[day.weekday()]] = round(total, 2)
+    return _merge_equal(totals)
+
+
+def _count_staff(journey: Journey, group: str) -> Any:
+    """Return ``count`` as the map states it, or else as it follows from shifts, a file or extra staff."""
+    written = get_entries(journey.document.data, "staff", group)
+    if written.keys() & {"shifts", "people", "more"} or "file" in get_entries(written, "count"):
+        counts = journey.count_of(group) if journey.open_dates else None
+        return _merge_equal(counts) if counts else None
+    return written.get("count")
+
+
+def _merge_equal(values: Mapping[str, Any]) -> Any:
+    distinct = [*{repr(value): value for value in values.values()}.values()]
+    return distinct[0] if len(distinct) == 1 else dict(values) or None
+
+
+def _select_times(value: Any, keys: Sequence[str]) -> Any:
+    """Return what a schedule gives for some days or a time, which need not have an entry of their own."""
+    for key in keys:
+        if not (entries := get_entries(value)):
+            value = value if parse_weekdays(key) or not isinstance(value, str) else None
+        elif key in entries:
+            value = entries[key]
+        elif not all(map(is_time_like, entries)):
+            week = {day: each for days, each in entries.items() for day in parse_weekdays(days)}
+            named = {WEEKDAYS[day]: week.get(day) for day in sorted(parse_weekdays(key))}
+            value = _to_data(_merge_equal(named))
+        elif is_time_like(key):
+            steps = sorted((parse_time(time), each) for time, each in entries.items())
+            value = get_step_value(steps, parse_time(key))
+        elif not parse_weekdays(key):
+            return None
+    return value
+
+
+def _follow(value: Any, keys: Sequence[str | int]) -> Any:
+    """Return the value at a path within loaded models, as plain data."""
+    for key in keys:
+        entries = _read_fields(value) if isinstance(value, BaseModel) else value
+        value = get_nested([*entries] if isinstance(entries, tuple) else entries, (key,))
+    return _to_data(value)
+
+
+def _read_fields(model: BaseModel, names: set[str] | None = None) -> dict[str, Any]:
+    """Return all or some values of a model by their keys in a file, with the unit of each duration."""
+    values = {}
+    for name, field in type(model).model_fields.items():
+        if names is None or name in names:
+            key, value = field.alias or name, getattr(model, name)
+            is_minutes = isinstance(value, float) and (name == f"{key}_min" or field.metadata in _DURATIONS)
+            values[key] = format_map_duration(value) if is_minutes else value
+    return values
+
+
+def _to_data(value: Any) -> Any:
+    if isinstance(value, BaseModel):
+        value = _read_fields(value, value.model_fields_set)
+    if isinstance(value, Mapping):
+        return {key: _to_data(each) for key, each in value.items() if each is not None} or None
+    if isinstance(value, list | tuple):
+        return [*map(_to_data, value)]
+    return value if isinstance(value, str | int | float | date) else None
