@@ -42,7 +42,7 @@ OTHERS = [language for language in LANGUAGES if language != "en"]
 
 MAKE_ERRORS = {
     "DataFileError", "FieldConstraint", "InputError", "PerturbationError", "Problem", "RouteError",
-    "RuleError", "StoppedEarly", "SyntaxMistake", "WorkersLostError", "_PathError", "_add_problem",
+    "RuleError", "StoppedEarly", "SyntaxMistake", "WorkersLostError", "PathError", "_add_problem",
     "_add_problems", "_build_warning", "_convert_error_detail", "_fail", "_make_character_error",
     "_make_cluster_error",
     "_make_outage_error", "_make_cluster_problem", "_make_mistake", "_make_path_error", "_make_problem",

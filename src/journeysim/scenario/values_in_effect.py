@@ -181,7 +181,7 @@ def _read_map(journey: Journey, parts: list[str]) -> _Value:
 def _find_mean(document: Document, loc: Loc) -> str | None:
     if (distribution := WrittenDistribution.read(document, loc)) is None:
         return None
-    minutes = distribution._mean_min
+    minutes = distribution.mean_min
     if distribution.in_working_days:
         return f"{minutes / MINUTES_PER_DAY:.6g} working days"
     return format_map_duration(minutes)

@@ -96,7 +96,7 @@ def fit_churn(
     from journeysim.market.parameters.presets import DEFAULT_PRESET
     from journeysim.utils.files import check_editable_file, check_writable_file
 
-    check_editable_file(output, filter(None, [*customers, *(tickets or ()), map_]))
+    check_editable_file(output, [*customers, *(tickets or ())])
     if output.suffix not in (".yaml", ".yml"):
         raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
     if figure is not None:

@@ -15,6 +15,7 @@ from journeysim.journey.patching.paths import (
 from journeysim.journey.schema.distributions import (
     scale_duration,
 )
+from journeysim.journey.schema.field_types import get_type_fields
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.signs import (
     Adjustment,
@@ -25,7 +26,6 @@ from journeysim.journey.schema.signs import (
 from journeysim.journey.yaml.document import (
     Loc,
 )
-from journeysim.journey.yaml.keys import get_model_fields, iter_model_types
 from journeysim.journey.yaml.scalars import (
     as_calendar_days,
     parse_duration,
@@ -39,22 +39,17 @@ _ZERO_IF_UNSET = frozenset({"service_time", "wrap_up", "head_start", "break", "e
 """The durations whose absence means that no time passes. Others are unlimited or inherited."""
 
 
-def apply_adjustment(change: Adjustment, old: Any, default: float | None = None, loc: Loc = ()) -> Any:
+def apply_adjustment(change: Adjustment, old: Any, default: float | str | None = None, loc: Loc = ()) -> Any:
     """Return a value, or its default if it is unset, after a relative change; or raise `PathError`."""
-    if change.is_duration:
-        if old is None and (default == 0 or _is_zero_if_unset(loc)) and change.text.startswith("+"):
-            return change.text.removeprefix("+")
-        if old is None and "lateness" in loc:
-            return change.text
-        return _add_durations(f"{default:g} min" if old is None and default else old, change.text)
+    if old is None and (default or change.factor is None):  # a percentage of 0 would change nothing
+        old = default
     if change.factor is not None:
-        by_day = can_differ_by_day(loc) or can_differ_by_day(loc[:-1])
-        # A percentage of a default of 0 would change nothing.
-        return scale_value(default or None if old is None else old, change.factor, by_day)
-    old = default if old is None else old
+        return scale_value(old, change.factor, can_differ_by_day(loc) or can_differ_by_day(loc[:-1]))
+    if change.amount is None:
+        is_zero = old is None and _is_zero_if_unset(loc)
+        return change.text.removeprefix("+") if is_zero else _add_durations(old, change.text)
     if isinstance(old, str):
         return change.text  # validation asks for the unit
-    assert change.amount is not None
     return round(old + change.amount, 12) if type(old) in (int, float) else add_to_value(old, change.amount)
 
 
@@ -77,14 +72,13 @@ def add_to_new_value(path: Sequence[str], value: Any, amount: str) -> Any:
     return None
 
 
-def get_numeric_default(kind: Any, key: str | int) -> Any:
-    """Return the numeric default value of a model's key, or None if it has none."""
-    defaults = (
-        get_model_fields(model)[str(key)].default
-        for model in iter_model_types(kind)
-        if key in get_model_fields(model)
-    )
-    return next((default for default in defaults if isinstance(default, int | float)), None)
+def get_default(kind: Any, key: str | int) -> float | str | None:
+    """Return the default of a model's key as one would write it, if it is a number or a duration."""
+    field = get_type_fields(kind).get(str(key))
+    if field is None or not isinstance(field.default, int | float):
+        return None
+    is_duration = any(getattr(each, "func", None) is parse_duration for each in field.metadata)
+    return f"{field.default:g} min" if is_duration else field.default
 
 
 def _add_durations(old: Any, amount: str) -> str:

@@ -15,7 +15,7 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.patching.arithmetic import (
     add_to_value,
     apply_adjustment,
-    get_numeric_default,
+    get_default,
 )
 from journeysim.journey.patching.paths import (
     PathError,
@@ -145,7 +145,7 @@ class Draft:
         if isinstance(section, list):
             section[int(key)] = value.text if isinstance(value, Adjustment) else value
         else:
-            self._update_key(section, str(key), value, loc, get_numeric_default(kind, key))
+            self._update_key(section, str(key), value, loc, get_default(kind, key))
         self._record_positions(loc, patch)
 
     def _drop_default_duration(self, step: Any, loc: Loc, distribution: str) -> None:

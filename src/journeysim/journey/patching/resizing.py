@@ -56,15 +56,15 @@ class WrittenDistribution:
 
     def set_mean(self, mean: Any) -> dict[str, Any]:
         """Return the distribution scaled to a mean, such as ``4 min``."""
-        if self.parsed.constant is not None or not self._mean_min:
+        if self.parsed.constant is not None or not self.mean_min:
             return {"constant": mean}
-        return self.scale(self._parse_minutes(mean) / self._mean_min)
+        return self.scale(self._parse_minutes(mean) / self.mean_min)
 
     def add_to_mean(self, amount: str) -> dict[str, Any]:
         """Return the distribution scaled so that its mean grows by an amount, such as ``1 min``."""
-        if not self._mean_min:
+        if not self.mean_min:
             return {"constant": amount}
-        return self.scale(1 + self._parse_minutes(amount) / self._mean_min)
+        return self.scale(1 + self._parse_minutes(amount) / self.mean_min)
 
     def _parse_minutes(self, duration: Any) -> float:
         in_days = as_calendar_days(duration) if "after" in self.loc else None
@@ -102,7 +102,7 @@ class WrittenDistribution:
         return Distribution.model_validate(replace_working_days(self._data, set()))
 
     @cached_property
-    def _mean_min(self) -> float:
+    def mean_min(self) -> float:
         """The mean duration, over the customers concerned if it differs by need or segment."""
         if not any(part.by_need or part.by_segment for _, part in self.parsed.walk()):
             return self._loaded.mean_min()

@@ -50,6 +50,7 @@ from journeysim.journey.yaml.document import (
 def restate_change(draft: Draft, parts: list[str], value: Any) -> tuple[list[str], Any]:
     """Prepare a map for a change, and return the path and value to write."""
     parts, value = restate_arrivals(draft, parts, value)
+    parts = _find_stated_patience(draft, parts)
     if isinstance(value, Adjustment):
         parts = _write_out_inherited(draft.data, parts)
     if value is not REMOVE:
@@ -59,6 +60,15 @@ def restate_change(draft: Draft, parts: list[str], value: Any) -> tuple[list[str
         parts, value = resize(draft, parts, value)
     _restore_written_form(draft, tuple(parts))
     return parts, value
+
+
+def _find_stated_patience(draft: Draft, parts: list[str]) -> list[str]:
+    """Lead the path of a queue's patience to the step that gives it."""
+    if parts[:3:2] == ["queues", "patience"] and draft.document.is_default(tuple(parts[:3])):
+        for name, step in get_entries(draft.data, "touchpoints").items():
+            if get_nested(step, ("queue",)) == parts[1] and "patience" in step:
+                return ["touchpoints", name, *parts[2:]]
+    return parts
 
 
 def _write_out_inherited(data: Any, parts: list[str]) -> list[str]:

@@ -61,6 +61,7 @@ class MapRewriter:
         self._marks |= {
             (*loc, key, *at): mark._replace(written=(), origin=document.trace((*loc, *at)))
             for at, mark in document.part(loc).marks.items()
+            if at[:1] != (key,)  # left by an earlier completion, and they would multiply with each
         }
         self._put(loc, {key: value} if isinstance(key, str) else [value])
 

@@ -115,7 +115,7 @@ def parse_staff_delta(change: Any) -> int | None:
     if isinstance(change, int):
         return change if change < 0 else None
     parsed = change if isinstance(change, Adjustment) else parse_sign(change)
-    return parsed.amount if parsed and isinstance(parsed.amount, int) else None
+    return None if parsed is None or parsed.amount is None or parsed.amount % 1 else int(parsed.amount)
 
 
 def _add_sign(text: str) -> str:

@@ -114,9 +114,23 @@ def _undo(document: Document, kept: set[Loc]) -> Any:
             and get_nested(data, loc) == implied.value
         ):
             data = with_nested(data, loc, implied.written)
-        elif loc == HOURLY_ARRIVALS and has_new_hours and get_nested(data, DAILY_ARRIVALS) is not None:
-            data = with_nested(data, DAILY_ARRIVALS, None)
+        elif has_new_hours and get_nested(data, loc) == implied.value:
+            data = _keep_hourly_rate(data)
     return data
+
+
+def _keep_hourly_rate(data: Any) -> Any:
+    """Drop an outdated daily number. If it was for every day, a new weekday gets the commonest rate."""
+    rates = get_entries(data, *HOURLY_ARRIVALS)
+    by_weekday = {day: rate for days, rate in rates.items() for day in parse_weekdays(days)}
+    if by_weekday and not get_entries(data, *DAILY_ARRIVALS):
+        usual = max(by_weekday.values(), key=[*by_weekday.values()].count)
+        with suppress(ValidationError):
+            lines = read_hours(data.get("hours")).lines
+            opened = {day for days in lines if lines[days] for day in parse_weekdays(days)}
+            added = {WEEKDAYS[day]: usual for day in sorted(opened - by_weekday.keys())}
+            data = with_nested(data, HOURLY_ARRIVALS, added | rates)
+    return with_nested(data, DAILY_ARRIVALS, None)
 
 
 def _has_new_hours(data: Any, rate: Implied) -> bool:

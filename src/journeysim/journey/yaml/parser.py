@@ -55,6 +55,8 @@ _NULL = frozenset({"~", "null", "Null", "NULL"})
 _BOOL = {"true": True, "True": True, "TRUE": True, "false": False, "False": False, "FALSE": False}
 _LOADER: Any = getattr(yaml, "CLoader", yaml.Loader)
 _COMMA_IN_BRACES = gettext_noop("inside { } a comma ends the entry")
+_NUMBERS_OF_MAP = ("margin_per_year", "observed_satisfaction", "rating")
+"""The numbers at the top of a map, whose paths have no dot."""
 _STEP_LISTS = (("touchpoints",), ("journey", "touchpoints"))
 _KEY_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
 """Pattern for a key that has swallowed its value: a colon followed by a bracket or quotation mark."""
@@ -439,8 +441,8 @@ def _is_in_change(loc: Loc) -> bool:
         case ("options" | "variants", _, "add", *_):
             return False
         case ("options" | "variants", _, str(key), *inner):
-            # Here a change needs no set. The margin is the only number at the top of a map.
-            return bool(inner) or "." in key or key == "margin_per_year"
+            # Here a change needs no set.
+            return bool(inner) or "." in key or key in _NUMBERS_OF_MAP
         case ("set" | "set_before" | "grid", _, *_):
             return True
     return "set" in loc[:-1] and "touchpoints" not in loc[: loc.index("set")]
