@@ -280,7 +280,7 @@ def warn_of_inert_changes(
         is_intended = (
             is_grid_name(option.name, patches)
             or _is_outside_horizon(option)
-            or _is_cost_event(option, patches)
+            or _is_about_costs(option, patches)
         )
         if effect.is_inert and not written and not is_intended:
             text = lazy_format("{}: {}", problem, effect.reason)
@@ -292,7 +292,7 @@ def warn_of_restored_staff(option: Option, patches: Sequence[Patch]) -> Iterator
     """Yield a warning for each removed staff group that a step's ``served_by`` creates again."""
     problem = gettext_noop("served_by still names this staff group, so it comes back with one employee")
     for patch in patches:
-        loc, place = tuple(_get_parts(patch)), patch.value_place
+        loc, place = tuple(get_map_parts(patch)), patch.value_place
         if patch.value is REMOVE and len(loc) == 2 and loc[0] == "staff":
             for journey in filter(lambda each: each.document.is_default(loc), option.journeys):
                 steps = [name for name, step in journey.touchpoints.items() if loc[1] in step.served_by]
@@ -308,9 +308,10 @@ def describe_inert_option(option: Option) -> str:
     return lazy_format("option {} cannot affect the simulation", option.name)
 
 
-def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
-    """Return whether a what-if option only adds an external cost, such as a higher rent."""
-    return option.compare_only and not patches and bool(option.cost_per_year or option.cost_once)
+def _is_about_costs(option: Option, patches: Sequence[Patch]) -> bool:
+    """Return whether a what-if option is only a saving or an external cost, such as another rent."""
+    costs = option.cost_per_year, option.cost_once
+    return not patches and (min(costs) < 0 or (option.compare_only and any(costs)))
 
 
 def _build_key_warning(scenario: Document, loc: Loc, problem: str, hint: str) -> Problem:
@@ -342,7 +343,8 @@ def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterat
                 )
 
 
-def _get_parts(patch: Patch) -> list[str]:
+def get_map_parts(patch: Patch) -> list[str]:
+    """Return the keys of a change's path, without the branch that it can begin with."""
     parts = patch.parts
     return parts[2:] if parts[:1] == ["branches"] else parts
 
@@ -353,7 +355,7 @@ def _covers_path(patch: Patch, path: Loc) -> bool:
     The patch can set the key itself, a section that contains the key, or a part of its value. Patches refer
     to rules by name, so an index in the path matches any name.
     """
-    pairs = zip(_get_parts(patch), path, strict=False)
+    pairs = zip(get_map_parts(patch), path, strict=False)
     return all(written == part or isinstance(part, int) for written, part in pairs)
 
 
@@ -364,7 +366,7 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
     """
     has_effect = any(_covers_path(patch, path) for path in effect.effective)
     for key in effect.inert:
-        inside = key.path[len(_get_parts(patch)) :]
+        inside = key.path[len(get_map_parts(patch)) :]
         is_written = _covers_path(patch, key.path) and get_nested(patch.value, inside) is not None
         if is_written and not (has_effect and key.requirement is DESCRIPTIVE):
             yield key
@@ -392,7 +394,7 @@ def _find_idle_keys(
                 continue
             for patch in patches:
                 # A rewritten table can carry along entries that were unused before.
-                is_meant = patch.value is not REMOVE and (is_new or len(_get_parts(patch)) >= len(loc))
+                is_meant = patch.value is not REMOVE and (is_new or len(get_map_parts(patch)) >= len(loc))
                 if is_meant and any(_covers_path(patch, at) for at in (loc, after.document.trace(loc))):
                     yield patch, InertKey(loc, requirement, lazy_format(missing.hint))
 

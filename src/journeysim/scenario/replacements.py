@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import date
 from functools import cached_property, partial
 from itertools import pairwise
 from statistics import fmean
@@ -13,19 +14,24 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel, ValidationError
 
 from journeysim.errors import InputError, preview_value
-from journeysim.journey.calendar.days import get_step_value, parse_weekdays
+from journeysim.journey.calendar.days import get_step_value, get_value_for_date, parse_weekdays
+from journeysim.journey.checks.day_texts import format_weekdays_key
 from journeysim.journey.load import build_journey
+from journeysim.journey.patching.arithmetic import scale_value
 from journeysim.journey.patching.edits import get_targets
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.patches import Patch
+from journeysim.journey.schema.signs import parse_sign
 from journeysim.journey.schema.sketch import DAILY_ARRIVALS, DEFAULT_CV, HOURLY_ARRIVALS
+from journeysim.journey.schema.touchpoints import replace_working_days
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.scalars import is_time_like
-from journeysim.language import lazy_format
-from journeysim.utils.units import format_end_time
+from journeysim.journey.yaml.scalars import as_calendar_days, is_time_like, parse_duration
+from journeysim.language import gettext_noop, lazy_format
+from journeysim.scenario.hint_lines import format_path
+from journeysim.utils.units import MINUTES_PER_DAY, format_end_time
 
 _ROUTE_DETAILS = ("after", "patience", "outcome", "acceptable_wait", "status_enquiries")
 _STATED_WHOLE = ("to", "if_abandoned", "when", "recorded", "network")
@@ -40,6 +46,7 @@ _SUCCESSORS = {
 }
 """Keys that are not missed if another key has taken over their job."""
 _BY_GROUP = ("by_need", "by_segment")
+_LOST_PEAKS = gettext_noop("drops the timetable of {}, with its peaks")
 
 
 class Loss(NamedTuple):
@@ -51,9 +58,20 @@ class Loss(NamedTuple):
     is_removable: bool = True  # whether naming the key under ``remove`` confirms the loss
 
 
-def format_path(path: Loc) -> str:
-    """Return a location as the path of a change."""
-    return join_path(*map(str, path))
+class Overreach(NamedTuple):
+    """What a change loses, whether or not that had any effect."""
+
+    patch: Patch
+    losses: Sequence[Loss]
+    lines: Mapping[Loc, Any]  # to write in its place
+    # The remedy, if other lines in its place will not do. It is given the prefix of paths, for a branch.
+    hint: Callable[[str], str] | None = None
+    alternative: str = ""  # what to do if the lines are not what was meant
+
+
+def find_day_key(keys: Iterable[str], journey: Journey, day: date) -> str:
+    """Return the key of a setting by day that applies on a date, or an empty one."""
+    return next((key for key in reversed([*keys]) if journey.calendar.holds(key, day)), "")
 
 
 def try_to_build(document: Document) -> Journey | None:
@@ -70,6 +88,7 @@ class Replacement:
     before: Document
     after: Document
     model: type[BaseModel] = Journey
+    original: Document | None = None  # before any of the changes that this one is listed with
     losses: list[Loss] = field(default_factory=list)
     lines: dict[Loc, Any] = field(default_factory=dict)  # the changes that would lose nothing, by path
 
@@ -105,6 +124,8 @@ class Replacement:
             self._keep(loc, new)  # the loss of the group's shifts stands for that of its recorded roster
         elif isinstance(old, dict) and self.model is Journey and _is_single(new):
             self._flatten(loc, old, new)
+        elif loc == HOURLY_ARRIVALS and get_entries(new) and not _is_timetable(new):
+            self._compare_rates_by_day(old, new)
         elif get_entries(new).get("every day") == old:  # one day now differs from the others
             self._compare(loc, {"every day": old}, new)
         elif is_count and "file" in get_entries(old) and "file" not in get_entries(new):
@@ -120,6 +141,66 @@ class Replacement:
                 self._compare((*loc, name), old.get(name), new.get(name))
         else:
             self._keep(loc, new)
+
+    def _compare_rates_by_day(self, old: Any, new: dict[str, Any]) -> None:
+        """Compare arrival rates with new ones by day, whose keys can divide the week differently."""
+        old = old if get_entries(old) and not _is_timetable(old) else {"every day": old}
+        even = {
+            key: rate
+            for key, rate in new.items()
+            if isinstance(rate, int | float) and rate not in (0, old.get(key))
+        }
+        for key in new | old:
+            if key not in even and (key in new or key != "every day"):
+                self._compare((*HOURLY_ARRIVALS, key), old.get(key), new.get(key))
+        journey = self._journey if even and any(map(_is_timetable, old.values())) else None
+        if journey is None:
+            self.lines |= {(*HOURLY_ARRIVALS, key): rate for key, rate in even.items()}
+            return
+        # A day that has only just been opened has no peak to lose.
+        original = (self.original and try_to_build(self.original)) or journey
+        sources: dict[str, dict[str, list[date]]] = {key: {} for key in even}
+        for day in journey.hours_of(original.hours_of(journey.calendar.sample([*journey.day_keys, *new]))):
+            if (key := find_day_key(new, journey, day)) in even and (
+                source := find_day_key(old, journey, day)
+            ):
+                sources[key].setdefault(source, []).append(day)
+        for key, by_source in sources.items():
+            for source, days in by_source.items():
+                if len({*self._sample(HOURLY_ARRIVALS, days)}) > 1:
+                    is_by_day = source in get_entries(self.before.data, *HOURLY_ARRIVALS)
+                    path = (*HOURLY_ARRIVALS, *[source] * is_by_day, next(iter(old[source])))
+                    effect = lazy_format(_LOST_PEAKS, format_path(HOURLY_ARRIVALS))
+                    self.losses.append(Loss(path, old[source], effect, is_removable=source == key))
+        self.lines |= self._express_with_peaks(old, new, sources)
+
+    def _express_with_peaks(
+        self, old: dict[str, Any], new: dict[str, Any], sources: Mapping[str, Mapping[str, Sequence[date]]]
+    ) -> dict[Loc, Any]:
+        """Return the changes that scale the old timetables to new even rates.
+
+        Parameters
+        ----------
+        sources : the days of each new even rate, by its key and then by the key of their old rate.
+        """
+        percentages: dict[Loc, Any] = {}
+        whole = {}
+        for key, rate in new.items():
+            whole[key] = rate
+            for number, (source, days) in enumerate(sources.get(key, {}).items()):
+                factor = round(rate / (fmean(self._sample(HOURLY_ARRIVALS, days)) or 1), 2)
+                weekdays = format_weekdays_key(sorted({day.weekday() for day in days}))
+                name = key if number == 0 else weekdays if parse_weekdays(source) else source
+                whole.pop(name, None)  # the last entry for a day applies
+                whole[name] = (
+                    scale_value(old[source], factor, by_day=True) if _is_timetable(old[source]) else rate
+                )
+                if len(sources[key]) == 1 and key in (source, weekdays):
+                    percentages[*HOURLY_ARRIVALS, key] = f"{factor - 1:+.0%}"
+        if len(percentages) == len(sources) and old.keys() <= new.keys():
+            return percentages
+        special = {key: rate for key, rate in old.items() if key not in whole and not parse_weekdays(key)}
+        return {HOURLY_ARRIVALS: whole | special}
 
     def _keep(self, loc: Loc, new: Any) -> None:
         short = self.after.implied.get(loc)
@@ -188,17 +269,16 @@ class Replacement:
                 lines[(*loc[:2], "shifts", f"from_{start.replace(':', '')}")] = shift
         return lines
 
-    def _sample(self, loc: Loc) -> Iterator[float]:
+    def _sample(self, loc: Loc, days: Sequence[date] = ()) -> Iterator[float]:
         """Yield the old headcount or arrival rate at every tenth minute of the opening hours."""
         if (journey := self._journey) is None:
             return
-        for day, hours in journey.hours_of(journey.open_dates).items():
+        for day, hours in journey.hours_of(days or journey.open_dates).items():
             if loc[0] == "staff":
                 steps = journey.roster_on(str(loc[1]), day)
-            else:  # without the segments' day factors
-                steps = journey.arrivals.per_hour_on(journey.calendar, day, hours)
-            scale = 1 if loc[0] == "staff" else journey.arrivals.factor_on(journey.calendar, day) or 1
-            yield from (get_step_value(steps, at) / scale for span in hours.spans for at in range(*span, 10))
+            else:  # without the factors, which apply to a new rate too
+                steps = hours.steps(get_value_for_date(journey.arrivals.per_hour, journey.calendar, day))
+            yield from (get_step_value(steps, at) for span in hours.spans for at in range(*span, 10))
 
     def _express_as_change(self, loc: Loc, new: float) -> str:
         """Return the relative change that brings the usual headcount or the mean rate to a value."""
@@ -221,7 +301,7 @@ class Replacement:
             if "at_close" in old and "at_close" not in get_entries(new):
                 self._drop((*loc, "at_close"), old["at_close"])
         elif is_timetable and new and isinstance(new, int | float) and len({*self._sample(loc)}) > 1:
-            effect = lazy_format("drops the timetable of {}, with its peaks", format_path(loc))
+            effect = lazy_format(_LOST_PEAKS, format_path(loc))
             self.losses.append(Loss((*loc, next(iter(old))), old, effect))
             if (change := self._express_as_change(loc, new)) != "+0":
                 self.lines[loc] = change
@@ -241,7 +321,7 @@ class Replacement:
 
     def _get_written_mean(self, loc: Loc, new: Any) -> Any:
         written = self.after.implied[loc].written if loc in self.after.implied else new
-        return get_entries(written).get("mean", written)
+        return _drop_plus(get_entries(written).get("mean", written))
 
     def _find_lost_shape(self, loc: Loc, path: Loc, old: Any, new: Any) -> Loss | None:
         """Return the loss of a distribution that a plain duration replaces with one of another shape."""
@@ -266,7 +346,7 @@ class Replacement:
         """Match each new route with an old one to the same step. Their shares may change freely."""
         if not all(isinstance(rule, dict) for rule in (*old, *new)):
             return
-        restored, means = [], {}
+        restored, means = [], dict[Loc, Any]()
         for number, rule in enumerate(new):
             for route in _split_shares(rule):
                 alike = [each for each in old if route["to"] in get_targets(each)]
@@ -278,12 +358,32 @@ class Replacement:
                     at = (*loc, number, key)
                     if loss := self._find_lost_shape(at, (*path, key), earlier.get(key), route[key]):
                         self.losses.append(loss)
-                        means[(*path, key, "mean")] = self._get_written_mean(at, route[key])
+                        means |= _express_mean(
+                            (*path, key), earlier[key], self._get_written_mean(at, route[key])
+                        )
                         lost[key] = earlier[key]
-                restored.append(route | lost)
+                restored.append({key: _drop_plus(value) for key, value in route.items()} | lost)
         if restored != [route for rule in old for route in _split_shares(rule)]:
             self.lines[loc] = restored
         self.lines |= means
+
+
+def _drop_plus(value: Any) -> Any:
+    """Return a new value without the sign that would make it relative in a line of its own."""
+    return change.text.removeprefix("+") if (change := parse_sign(value)) else value
+
+
+def _express_mean(path: Loc, old: Any, mean: str) -> dict[Loc, Any]:
+    """Return the change that gives a distribution a mean, in the kind of days that it counts."""
+    units = set[str]()
+    replace_working_days([old, mean], units)
+    if len(units) > 1:
+        days = parse_duration(as_calendar_days(mean) or mean) / MINUTES_PER_DAY
+        if days < 1:
+            return {path: {"constant": mean}}
+        unit = "day" if as_calendar_days(mean) else "working day"
+        mean = f"{days:g} {unit}{'' if days == 1 else 's'}"
+    return {(*path, "mean"): mean}
 
 
 def _is_filled_in(document: Document, loc: Loc, value: Any) -> bool:

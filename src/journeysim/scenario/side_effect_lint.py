@@ -4,12 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
+from journeysim.errors import Problem
+from journeysim.journey.checks.shifts import LOST_SHIFT_MESSAGE
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.yaml.document import FilePosition
+from journeysim.language import contains_message
+from journeysim.scenario.effects import get_map_parts
+from journeysim.scenario.hint_lines import format_path
 from journeysim.scenario.key_uses import KeyChange, find_unmet_requirement
 from journeysim.scenario.options import OptionMapBuilder
-from journeysim.scenario.replacements import Loss, format_path
+from journeysim.scenario.replacements import Loss
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import (
     UnaskedChange,
@@ -64,6 +70,42 @@ def report_side_effects(
     alike: dict[object, list[UnaskedChange]] = {}
     for each in unique:
         alike.setdefault((each.path, each.warning.problem), []).append(each)
-    swept = {name for name, own in changes.items() if any(patch.loc[:1] == ("grid",) for patch in own)}
-    warnings = (merge_warnings(group, is_grid=group[0].option in swept) for group in alike.values())
-    return replace(scenario, unasked_changes=(*unique,), warnings=(*warnings, *scenario.warnings))
+    remedies = {(each.option, each.path): each.changes for each in unique}
+    swept: dict[str, list[tuple[Patch, Mapping[str, Any]]]] = {}
+    for name, own in changes.items():
+        for patch in (each for each in own if each.loc[:1] == ("grid",)):
+            swept.setdefault(patch.spell(), []).append((patch, remedies.get((name, patch.spell()), {})))
+    warnings = (
+        merge_warnings(group, swept.get(group[0].path, ()) if group[0].option else ())
+        for group in alike.values()
+    )
+    others = _drop_lapsed_shifts(scenario, {name: (*common, *own) for name, own in changes.items()})
+    return replace(scenario, unasked_changes=(*unique,), warnings=(*warnings, *others))
+
+
+def _drop_lapsed_shifts(scenario: Scenario, changes: Mapping[str, Sequence[Patch]]) -> list[Problem]:
+    """Return the warnings, except that a map's shift is not worked on a day that a change closes."""
+
+    def is_intended(warning: Problem) -> bool:
+        causes = [
+            changes[option.name]
+            for option in scenario.options
+            for journey in option.journeys
+            for each in journey.warnings
+            if each.path == warning.path and each.problem in warning.problem
+        ]
+        return bool(causes) and all(map(_closes_on_old_shifts, causes))
+
+    return [
+        each
+        for each in scenario.warnings
+        if not (contains_message(each.problem, LOST_SHIFT_MESSAGE) and is_intended(each))
+    ]
+
+
+def _closes_on_old_shifts(patches: Sequence[Patch]) -> bool:
+    """Return whether changes alter the opening hours, and leave the days of the shifts as they are."""
+    paths = [(get_map_parts(patch), patch.value) for patch in patches]
+    return any(parts[0] == "hours" for parts, _ in paths) and not any(
+        parts[0] == "staff" and (parts[-1] == "on" or isinstance(value, dict)) for parts, value in paths
+    )

@@ -6,23 +6,28 @@ reports what else has changed together with the lines that would leave it alone.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date
+from functools import partial
 from itertools import groupby
 from statistics import fmean
-from typing import Any, NamedTuple
+from typing import Any
 
-from journeysim.errors import Problem, format_inline_value
+from journeysim.errors import InputError, Problem, format_inline_value
+from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, list_spellings, look_up
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import REMOVE, Patch, split_path
+from journeysim.journey.schema.patches import REMOVE, Patch, join_path, split_path
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
 from journeysim.journey.yaml.scalars import is_duration
 from journeysim.language import gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.market.settings import MarketFile
-from journeysim.scenario.replacements import Loss, Replacement, format_path, try_to_build
+from journeysim.scenario.hint_lines import format_lines, format_path, format_value
+from journeysim.scenario.misread_changes import find_misreadings
+from journeysim.scenario.replacements import Loss, Overreach, Replacement, try_to_build
+from journeysim.scenario.typed_changes import find_adjustment, is_relative, to_saved_value
 
 _MAX_LISTED = 4
 
@@ -45,20 +50,12 @@ class UnaskedChange:
         return {"option": self.option or None, "path": self.path, **texts, "instead": dict(self.changes)}
 
 
-class Overreach(NamedTuple):
-    """What a change loses, whether or not that had any effect."""
-
-    patch: Patch
-    losses: Sequence[Loss]
-    lines: Mapping[Loc, Any]  # to write in its place
-    hint: str = ""  # the remedy, if other lines in its place will not do
-
-
 def inspect_map_edits(
     edits: Sequence[Edit], patches: Sequence[Patch], journey: Journey
 ) -> Iterator[Overreach]:
     """Yield the side effects of the edits that led to a map. ``patches`` includes the needless removals."""
-    for patch, before, after in edits:
+    for number, edit in enumerate(edits):
+        patch, before, after = edit
         others = (each for each in patches if each is not patch)
         # An earlier change cannot confirm the loss of what it has set itself.
         later = [each for each in others if each.is_own >= patch.is_own]
@@ -68,11 +65,16 @@ def inspect_map_edits(
         )  # the shifts, to headcounts
         if patch.value is REMOVE or is_converted:
             continue
-        replacement = Replacement(before, after)
-        if losses := [each for each in replacement.losses if not _is_named(each, named)]:
-            yield Overreach(patch, losses, replacement.lines)
-        yield from _find_added_staff(Edit(patch, before, after), journey, named)
-        yield from _find_overridden_patience(Edit(patch, before, after))
+        # A relative change replaces nothing, except shifts that it has to turn into headcounts.
+        if patch.parts[0] == "staff" or not find_adjustment(patch.path, patch.value):
+            original = next(each.before for each in edits if each.patch.is_own == patch.is_own)
+            replacement = Replacement(before, after, original=original)
+            if losses := [each for each in replacement.losses if not _is_named(each, named)]:
+                yield Overreach(patch, losses, replacement.lines)
+            yield from _find_added_staff(edit, journey, named)
+            yield from _find_overridden_patience(edit)
+        if all(each.patch.parts != patch.parts for each in edits[number + 1 :]):
+            yield from find_misreadings(edit, journey)
     for is_own, layer in groupby(edits, lambda each: each.patch.is_own):
         yield from _find_changed_bookings([*layer], journey, keeps_demand=is_own)
 
@@ -81,22 +83,33 @@ def inspect_market_changes(market: Any, patches: Sequence[Patch]) -> Iterator[Ov
     """Yield the side effects of the changes to a scenario's ``market``, whose paths begin with that word."""
     for patch in patches:
         loc = tuple(patch.parts[1:])
+        if patch.value is REMOVE:
+            continue
+        changed = _change_market(market, patch)
         if isinstance(patch.value, dict) and isinstance(look_up(market, loc), dict):
-            changed = with_nested(market, loc, patch.value)
             replacement = Replacement(Document(market, ""), Document(changed, ""), MarketFile)
             later = [each for each in patches if each is not patch and each.is_own >= patch.is_own]
             named = [tuple(each.parts[1:]) for each in later]
             losses = [each for each in replacement.losses if not _is_named(each, named)]
             yield Overreach(replace(patch, path=format_path(loc)), losses, replacement.lines)
-        if patch.value is not REMOVE:
-            market = with_nested(market, loc, patch.value)
+        market = changed
+
+
+def _change_market(market: Any, patch: Patch) -> Any:
+    loc = tuple(patch.parts[1:])
+    if not is_relative(patch.path, patch.value):
+        return with_nested(market, loc, to_saved_value(patch.path, patch.value))
+    with suppress(InputError):  # it can build on what is not written, such as a default rival
+        changed = apply_patches(Document(market, ""), [Patch(format_path(loc), patch.value)], MarketFile)
+        return with_nested(market, loc, get_nested(changed.data, loc))
+    return market
 
 
 def list_confirmations(entry: Mapping[str, Any]) -> list[str]:
     """Return the paths under an option's ``remove`` that only confirm what its ``set`` replaces."""
 
     def drops(changed: list[str], value: Any, removed: list[str]) -> bool:
-        if re.search(r"(^|: )'?[+-][0-9]", str(value)):  # a relative change replaces nothing
+        if is_relative(join_path(*changed), value):  # a relative change replaces nothing
             return False
         if changed[-1] == "count" and removed == [*changed[:-1], "shifts"]:
             return True
@@ -126,20 +139,27 @@ def _find_added_staff(edit: Edit, journey: Journey, named: Sequence[Loc]) -> Ite
         loc = ("staff", name)
         if name not in staff and journey.document.is_default(loc) and not overlaps_any(loc, named):
             effect = lazy_format("adds one unpaid employee as the new group {}", name)
-            hint = lazy_format(
-                "name an existing group, or add {}", f"{format_path(loc)}: {{count: 1, cost_per_hour: 25}}"
-            )
+            hint = partial(_suggest_group, loc)
             yield Overreach(patch, [Loss(loc, None, effect, is_removable=False)], {}, hint)
         count = (*loc, "count")
         is_first_roster = patch.parts == [*loc, "shifts"] and "shifts" not in get_entries(staff, name)
         if is_first_roster and get_nested(journey.document.data, count) and not overlaps_any(count, named):
             effect = lazy_format("keeps {}, so that the staff add up", format_path(count))
-            hint = lazy_format(
-                "to replace these staff, add {}; to add a shift, set {}",
-                f"remove: [{format_path(count)}]",
-                format_path((*loc, "shifts", next(iter(patch.value)))),
-            )
+            hint = partial(_suggest_roster, loc, next(iter(patch.value)))
             yield Overreach(patch, [Loss(count, None, effect)], {}, hint)
+
+
+def _suggest_group(group: Loc, prefix: str) -> str:
+    line = f"{prefix}{format_path(group)}: {{count: 1, cost_per_hour: 25}}"
+    return lazy_format("name an existing group, or add {}", line)
+
+
+def _suggest_roster(group: Loc, shift: str, prefix: str) -> str:
+    return lazy_format(
+        "to replace these staff, add {}; to add a shift, set {}",
+        f"remove: [{prefix}{format_path((*group, 'count'))}]",
+        prefix + format_path((*group, "shifts", shift)),
+    )
 
 
 def _find_overridden_patience(edit: Edit) -> Iterator[Overreach]:
@@ -156,10 +176,13 @@ def _find_overridden_patience(edit: Edit) -> Iterator[Overreach]:
     if is_new and is_duration(patch.value) and len({*map(str, own.values())}) > 1:
         effect = lazy_format("overrides the patience of each segment")
         example = format_path(("segments", next(filter(own.get, own)), "patience", "mean"))
-        hint = lazy_format(
-            "change each segment's instead, as in {}, or state a distribution for all",
-            f"{example}: {patch.value}",
-        )
+
+        def hint(prefix: str) -> str:
+            return lazy_format(
+                "change each segment's instead, as in {}, or state a distribution for all",
+                f"{prefix}{example}: {patch.value}",
+            )
+
         yield Overreach(patch, [Loss(("segments",), None, effect, is_removable=False)], {}, hint)
 
 
@@ -185,12 +208,15 @@ def _find_changed_bookings(
         groups = {*before.groups_with_slots(), *after.groups_with_slots()}
         patch = next((each for each in causes if groups.intersection(each.parts[1:2])), causes[0])
         effect = lazy_format("changes the bookings from {:.0f} to {:.0f} a day", booked, now)
-        hint = lazy_format(
-            "slots are counted per employee; for a fixed number, write {} instead of every in the map; if "
-            "the change is intended, add {}",
-            f"per_day: {slots:.0f}",
-            f"arrivals.appointments.every: {rule.every_min:g} min",
-        )
+
+        def hint(prefix: str) -> str:
+            return lazy_format(
+                "slots are counted per employee; for a fixed number, write {} instead of every in the map; "
+                "if the change is intended, add {}",
+                f"per_day: {slots:.0f}",
+                f"{prefix}arrivals.appointments.every: {rule.every_min:g} min",
+            )
+
         lines: dict[Loc, Any] = {
             tuple(patch.parts): patch.value,
             ("arrivals", "appointments", "per_day"): round(slots),
@@ -223,7 +249,11 @@ def describe_overreach(option: str, written: Patch, found: Overreach) -> Unasked
     effect = join_effects([*effects, *[lazy_format("drops {}", join_names(dropped))] * bool(dropped)])
     changes = {format_path((*prefix, *loc)): value for loc, value in found.lines.items()}
     removals = {format_path((*prefix, *each.path)): None for each in found.losses if each.is_removable}
-    hint = found.hint or _write_hint(written, changes, [*removals])
+    if found.hint:
+        hint = found.hint(format_path((*prefix, "")))
+    else:
+        hint = _write_hint(written, changes, [*removals])
+        hint = join_messages([hint, found.alternative]) if found.alternative else hint
     place, problem = written.path_place, lazy_format("this change also {}", effect)
     if written.loc[:1] == ("options",):
         problem = lazy_format("option {} also {}", option, effect)
@@ -237,17 +267,25 @@ def join_effects(effects: Iterable[str]) -> str:
     return join_messages(effects, gettext_noop("{0}, and {1}"))
 
 
-def merge_warnings(alike: Sequence[UnaskedChange], *, is_grid: bool) -> Problem:
-    """Return one warning for the same side effect. For a grid, its hint lists the values to sweep."""
+def merge_warnings(
+    alike: Sequence[UnaskedChange], swept: Sequence[tuple[Patch, Mapping[str, Any]]]
+) -> Problem:
+    """Return one warning for the same side effect. For a grid, its hint lists the values to sweep.
+
+    Parameters
+    ----------
+    swept : each value that a grid gives the path, with the lines to write in its place, if any.
+    """
     warning, paths = alike[-1].warning, {path for each in alike for path in each.changes}
-    if not is_grid or len(paths) != 1:
+    if not swept or len(paths) != 1:
         return warning
-    values = dict.fromkeys(_format_value(value) for each in alike for value in each.changes.values())
-    return replace(warning, hint=lazy_format("write {} instead", f"{paths.pop()}: [{', '.join(values)}]"))
-
-
-def _format_value(value: Any) -> str:
-    return value if isinstance(value, str) else format_inline_value(value)
+    path = paths.pop()
+    values = dict.fromkeys(
+        format_value(path, lines.get(path, patch.value))
+        for patch, lines in swept
+        if path in (*lines, patch.path)
+    )
+    return replace(warning, hint=lazy_format("write {} instead", f"{path}: [{', '.join(values)}]"))
 
 
 def _name_dropped(prefix: Loc, loss: Loss) -> str:
@@ -257,15 +295,13 @@ def _name_dropped(prefix: Loc, loss: Loss) -> str:
 
 def _write_hint(patch: Patch, changes: Mapping[str, Any], removals: Sequence[str]) -> str:
     """Return the lines to write instead, in the syntax in which the change was given."""
-    texts = {path: _format_value(each) for path, each in changes.items()}
     is_argument, is_flag = patch.path == "market", patch.path_place.file.startswith("--set")
     if is_argument:
         lines = f"set={dict(changes)!r}"
     elif is_flag:
-        lines = " ".join(f'--set "{path}={text}"' for path, text in texts.items())
+        lines = " ".join(f'--set "{path}={format_value(path, each)}"' for path, each in changes.items())
     else:
-        lines = ", ".join(f"{path}: {text}" for path, text in texts.items())
-        lines = f"set: {{{lines}}}" if len(texts) > 1 else lines
+        lines = f"set: {{{format_lines(changes)}}}" if len(changes) > 1 else format_lines(changes)
     hint = lazy_format("write {} instead", lines) if changes else lazy_format("leave this change out")
     if is_argument or is_flag or not removals or patch.loc[:1] == ("grid",):
         return hint

@@ -22,6 +22,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY
 
 _DAY = timedelta(days=1)
+LOST_SHIFT_MESSAGE = gettext_noop("this shift is not worked on {}, when the branch is closed")
 _OWN_SHIFTS_HINT = gettext_noop(
     "time outside them is neither worked nor paid, except by a group that works only on files"
 )
@@ -61,9 +62,7 @@ def _warn_if_lost(checker: MapChecker, loc: Loc, weekdays: list[int], *, works_o
     if weekdays:
         checker.warn(
             (*loc, "on"),
-            lazy_format(
-                "this shift is not worked on {}, when the branch is closed", describe_weekdays(weekdays)
-            ),
+            lazy_format(LOST_SHIFT_MESSAGE, describe_weekdays(weekdays)),
             hint=gettext_noop("give the shift its own hours, such as hours: 09:00-13:00")
             if works_on_files
             else gettext_noop(
