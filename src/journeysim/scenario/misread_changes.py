@@ -28,6 +28,7 @@ def find_misreadings(edit: Edit, journey: Journey) -> Iterator[Overreach]:
     """Yield the surprises that one change leaves in ``journey``, the map after all changes."""
     yield from _find_lost_income(edit, journey)
     yield from _find_kept_steps(edit, journey)
+    yield from _find_kept_groups(edit, journey)
     yield from _find_signs_in_rule(edit)
     yield from _find_rounded_delays(edit, journey)
 
@@ -73,6 +74,24 @@ def _find_kept_steps(edit: Edit, journey: Journey) -> Iterator[Overreach]:
     if losses:
         alternative = lazy_format("to end that work, set served_by of {} to other staff", join_names([*kept]))
         yield Overreach(patch, losses, {loc: get_nested(journey.document.data, loc)}, alternative=alternative)
+
+
+def _find_kept_groups(edit: Edit, journey: Journey) -> Iterator[Overreach]:
+    """Yield the groups that still work at a step, although its new ``served_by`` leaves them out."""
+    loc = tuple(edit.patch.parts)
+    if len(loc) != 3 or loc[::2] != ("touchpoints", "served_by") or loc[1] not in journey.touchpoints:
+        return
+    step = journey.touchpoints[loc[1]]
+    # Nobody expects served_by to list those who only help when the queue is long.
+    kept = [
+        name for name in journey.groups_always_serving(journey.lines_of(step)) if name not in step.served_by
+    ]
+    if kept and step.served_by:
+        effect = lazy_format(
+            "leaves {} at {}, whose queue is still in their serves", join_names(kept), loc[1]
+        )
+        hint = lazy_format("list them under served_by too, or take the queue out of their serves")
+        yield Overreach(edit.patch, [Loss(loc, None, effect, is_removable=False)], {}, lambda _: hint)
 
 
 def _find_signs_in_rule(edit: Edit) -> Iterator[Overreach]:

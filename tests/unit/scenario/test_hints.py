@@ -200,3 +200,11 @@ def test_unchanged_range_equals_the_baseline(path):
 def test_zero_among_relative_headcounts_is_questioned():
     grid = load_scenario(io.StringIO(FILE + "grid: {staff.advisers.count: [-1, 0]}"))
     assert any(each.hint == 'for no change, write "+0"' for each in grid.warnings)
+
+
+def test_group_that_its_own_serves_keeps_at_a_step():
+    file = FILE.replace("manager: 1", "manager: {count: 1, serves: [advice, counter]}")
+    option = "touchpoints.advice.served_by: advisers"
+    (found,) = load(option, file).unasked_changes
+    assert found.effect == "leaves manager at advice, whose queue is still in their serves"
+    assert not load(f"{option}, staff.manager.serves: [counter]", file).warnings
