@@ -157,9 +157,10 @@ def test_every_test_runs_once_in_ci_the_release_check_or_the_night():
         file.write_text(TESTS_OF_EACH_KIND)
     in_ci = re.findall(r'^test(?:-slow)?:.*\n.*(-m ".*")', (ROOT / "Makefile").read_text(), re.MULTILINE)
     ci = [test for markers in in_ci for test in collect(f"{shlex.quote(sys.executable)} -m pytest {markers}")]
+    unrepeated = [check for check in RELEASE_CHECKS if check.name != "changes"]  # CI runs fewer of its trials
     release, night = (
         [test for check in each if "-m pytest" in check.command for test in collect(check.command)]
-        for each in (RELEASE_CHECKS, NIGHT_CHECKS)
+        for each in (unrepeated, NIGHT_CHECKS)
     )
     assert len(ci + release + night) == len({*ci, *release, *night}) == 13 * len(sizes)
     assert {name: sum(name in test for test in release) for name in sizes} == sizes
