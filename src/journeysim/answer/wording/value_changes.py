@@ -31,7 +31,7 @@ def describe_changes(
 
     A page is read by people who do not know the file format, so it shows no mappings or unset keys.
     """
-    written, clauses = list_own_changes(scenario, today, option), []
+    written, clauses = list_own_changes(scenario, today, option), list[str]()
     # A finding about the number of staff knows only the first branch.
     find = compare_definitions if option.branches == 1 else list_settings
     for finding in find(scenario, today, option):
