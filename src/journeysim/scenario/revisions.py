@@ -9,7 +9,6 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import Patch
 from journeysim.journey.yaml.document import Document, FilePosition, NodePosition, adopt_names
 from journeysim.language import lazy_format
 from journeysim.scenario.file_format import VariantFile
@@ -26,7 +25,7 @@ from journeysim.scenario.scenario_loader import (
     what_if,
 )
 from journeysim.scenario.shared_changes import (
-    builds_on,
+    is_overridden,
 )
 from journeysim.word_of_mouth_models import MODELS
 
@@ -146,11 +145,7 @@ def _extend_source(source: ScenarioSource, changes: Changes, argument: str) -> S
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached, argument)
     later = [*map(parse_change, added)]
-
-    def is_replaced(earlier: Patch) -> bool:
-        return any(each.parts == earlier.parts and not builds_on(each, earlier) for each in later)
-
-    remaining = [change for change in source.changes if not is_replaced(parse_change(change))]
+    remaining = [change for change in source.changes if not is_overridden(parse_change(change), later)]
     document = replace(source.document, attached=attached)
     return replace(source, document=document, changes=(*remaining, *added))
 

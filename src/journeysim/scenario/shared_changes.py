@@ -58,10 +58,11 @@ def _may_depend_on(earlier: str, path: str, value: Any) -> bool:
     return path.startswith(f"{earlier}.") or path.endswith(".mean") or is_relative(path, value)
 
 
-def builds_on(later: Patch, earlier: Patch) -> bool:
-    """Return whether a change adjusts the new value of an earlier one that it would otherwise override."""
+def is_overridden(earlier: Patch, later: Iterable[Patch]) -> bool:
+    """Return whether a revision replaces a shared change, rather than adjusting its new value."""
     is_new_value = earlier.value is not REMOVE and not is_relative(earlier.path, earlier.value)
-    return is_new_value and is_relative(later.path, later.value)
+    same = (each for each in later if each.parts == earlier.parts)
+    return any(not (is_new_value and is_relative(each.path, each.value)) for each in same)
 
 
 def inherit_shared_changes(base: Mapping[str, Any], own: Mapping[str, Any]) -> dict[str, Any]:
@@ -70,7 +71,7 @@ def inherit_shared_changes(base: Mapping[str, Any], own: Mapping[str, Any]) -> d
     adjusting = {
         path: value
         for path, value in changes.items()
-        if path in inherited and builds_on(Patch(path, value), Patch(path, inherited[path]))
+        if path in inherited and not is_overridden(Patch(path, inherited[path]), [Patch(path, value)])
     }
     if not adjusting:
         return {}

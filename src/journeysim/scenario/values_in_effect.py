@@ -204,7 +204,10 @@ def _count_staff(journey: Journey, group: str) -> Any:
     written = get_entries(journey.document.data, "staff", group)
     if written.keys() & {"shifts", "people", "more"} or "file" in get_entries(written, "count"):
         counts = journey.count_of(group) if journey.open_dates else None
-        return _merge_equal(counts) if counts else None
+        all_day = {
+            day: each["00:00"] for day, each in (counts or {}).items() if [*get_entries(each)] == ["00:00"]
+        }
+        return _merge_equal({**counts, **all_day}) if counts else None
     return written.get("count")
 
 

@@ -78,6 +78,8 @@ def patiences(plan):
         ),
         ("arrivals.per_hour", "{13:00: +5}", rates, [10, 25]),
         ("arrivals.per_hour.tue", "+10%", rates, [11, 22]),
+        ("arrivals.day_factor", "{tue: +0.1}", rates, [11, 22]),
+        ("staff.tellers.absent", "{tue: +1}", lambda plan: plan.roster_on("tellers", TUESDAY)[0][1], 4),
         ("arrivals.per_day", "+12", rates, [11, 22]),
         ("touchpoints.counter.service_time", "+1 min", lambda plan: counter(plan).service_time.mean_min(), 6),
         ("touchpoints.counter.wrap_up", "+1 min", lambda plan: counter(plan).wrap_up.mean_min(), 1),
@@ -219,3 +221,8 @@ def test_patience_of_a_step_can_be_changed_at_its_queue():
 def test_new_weekday_gets_the_commonest_rate(arrivals):
     plan = change("hours.sat: 09:00-12:00", f"hours.mon: 09:00-13:00, arrivals: {arrivals}")
     assert rates(plan, SATURDAY) == [10]
+
+
+def test_day_can_open_after_a_shared_addition_to_days_of_unequal_length():
+    shared = "hours.mon: 09:00-13:00, arrivals.per_hour: 10, arrivals.per_day: +8"
+    assert rates(change("hours.sat: 09:00-12:00", shared), SATURDAY) == [11]

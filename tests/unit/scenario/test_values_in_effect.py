@@ -54,6 +54,7 @@ def read_option(scenario):
         ({"hours.fri-sat": "09:00-17:00"}, "{fri: 09:00-17:00} → 09:00-17:00"),
         ({"staff.aides.serves": ["desk"]}, "desk, sign → desk"),
         ({"staff.clerks": {"count": "+1", "cost_per_hour": 36}}, "3 to 4; hourly cost of clerks: 30 → 36"),
+        ({"staff.clerks.count.mon-thu": "+1", "staff.clerks.count.fri": 1}, "3 → 1"),
         ({"staff.clerks.count": 3}, "3 → 3 (unchanged)"),
         ({"staff.clerks.attentive_share": 0.9}, "80% → 90%"),
         ({"behaviour.waiting.unnoticed": "+1 min"}, "1 min → 2 min"),
@@ -103,3 +104,9 @@ def test_variants_show_every_change_without_a_marker():
     assert f"{count}: 5; {count}: +1" in page
     usual = result.runs["Usual"]
     assert "+=" not in f"{page} {usual} {usual.option_values.rows()} {result.to_pandas().to_csv()}"
+
+
+def test_scaled_long_timetable_is_given_as_its_daily_total():
+    timetable = {f"{hour:02}:00": hour for hour in range(9, 17)}
+    scenario = load({"arrivals.per_hour": "+10%"}, set={"arrivals.per_hour": timetable})
+    assert read_option(scenario).endswith("arrivals per day: 100 → 110")

@@ -32,8 +32,9 @@ def describe_changes(
     A page is read by people who do not know the file format, so it shows no mappings or unset keys.
     """
     written, clauses = list_own_changes(scenario, today, option), list[str]()
-    # A finding about the number of staff knows only the first branch.
-    find = compare_definitions if option.branches == 1 else list_settings
+    # A finding about the number of staff knows only the first branch, and one number for each group.
+    counts = [path.partition(".count.")[0] for path in written if ".count." in path]
+    find = compare_definitions if option.branches == 1 and len(counts) == len({*counts}) else list_settings
     for finding in find(scenario, today, option):
         path, to = finding.facts.get("key", ""), finding.facts.get("to", "")
         is_setting = finding.kind in ("setting", "complex_setting") and path in written
@@ -49,6 +50,8 @@ def describe_changes(
 
 def _describe_values(today: Option, option: Option, path: str, typed: Any, to: str) -> list[str]:
     changes = _fit(compare_values(today, option, path, typed))
+    if path.endswith(".per_hour") and find_adjustment(path, typed) and not 0 < len(changes) <= _MAX_VALUES:
+        changes = _fit(compare_values(today, option, path.replace(".per_hour", ".per_day"), typed)) or changes
     return _abridge([_format_change(name_setting(each.path, to), each) for each in changes])
 
 

@@ -71,27 +71,33 @@ def _write_out_days(arrivals: dict[str, Any], key: str, days: str, draft: Draft)
 
 
 def _start_from_rates(data: Any, parts: list[str], value: Any) -> tuple[list[str], Any]:
-    """Write out the daily numbers of even rates, or else turn an added number into scaled timetables."""
+    """Write out the daily numbers of even rates, or else turn an added number into scaled rates."""
     days = _pair_rates_with_hours(data)
     totals = {name: _count_arrivals(*each) for name, each in days.items()}
     named = [name for name in days if not parts[2:] or _is_within(name, parts[2])]
-    has_peaks = any(isinstance(rate, dict) for rate, _hours in days.values())
-    if days and not has_peaks:
-        if len({*totals.values()}) == 1:
-            data["arrivals"]["per_day"] = max(totals.values())
-        elif isinstance(value, Adjustment) and named:
-            return [*DAILY_ARRIVALS], totals | {name: apply_adjustment(value, totals[name]) for name in named}
-        else:
-            data["arrivals"]["per_day"] = {name: totals[name] for name in days if name not in named}
-    elif named and isinstance(value, Adjustment) and all(totals[name] for name in named):
-        rates = {name: rate for name, (rate, _hours) in days.items()}
-        for name in named:
-            rates[name] = scale_value(
-                rates[name], apply_adjustment(value, totals[name]) / totals[name], by_day=True
-            )
-        first, *others = rates.values()
-        return [*HOURLY_ARRIVALS], first if all(each == first for each in others) else rates
+    is_even = not any(isinstance(rate, dict) for rate, _hours in days.values())
+    is_adjusted = isinstance(value, Adjustment) and named and (is_even or all(map(totals.get, named)))
+    if is_even and len({*totals.values()}) == 1:
+        data["arrivals"]["per_day"] = max(totals.values())
+    elif is_adjusted:
+        new = {name: _fit_rate(*days[name], apply_adjustment(value, totals[name])) for name in named}
+        return [*HOURLY_ARRIVALS], _merge_days({name: rate for name, (rate, _hours) in days.items()} | new)
+    elif is_even and days:
+        data["arrivals"]["per_day"] = {name: totals[name] for name in days if name not in named}
     return parts, value
+
+
+def _fit_rate(rate: Any, hours: OpeningHours, total: float) -> Any:
+    """Return a rate or timetable of the same shape that brings a given number of customers."""
+    shape = rate or 1.0
+    return scale_value(shape, total / _count_arrivals(shape, hours), by_day=True)
+
+
+def _merge_days(rates: Mapping[str, Any]) -> Any:
+    """Return rates by day with the commonest for every day, so that it also serves a day that opens later."""
+    usual = max(rates.values(), key=[*rates.values()].count)
+    others = {name: rate for name, rate in rates.items() if rate != usual or not _is_weekly(name)}
+    return {"every day": usual, **others} if others else usual
 
 
 def _pair_rates_with_hours(data: Any) -> dict[str, tuple[Any, OpeningHours]]:

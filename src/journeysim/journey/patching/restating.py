@@ -72,7 +72,7 @@ def _find_stated_patience(draft: Draft, parts: list[str]) -> list[str]:
 
 
 def _write_out_inherited(data: Any, parts: list[str]) -> list[str]:
-    """Write an inherited duration where a change looks for it, and return the path to change."""
+    """Write an inherited value where a change looks for it, and return the path to change."""
     match parts:
         case ["touchpoints" | "queues" | "needs" as section, name, "patience", *rest]:
             owner = get_nested(data, (section, name))
@@ -81,6 +81,13 @@ def _write_out_inherited(data: Any, parts: list[str]) -> list[str]:
                     return ["queues", owner["queue"], "patience", *rest]
                 if inherited := _find_inherited_patience(data, section, name):
                     owner["patience"] = copy.deepcopy(inherited)
+        case [*outer, "day_factor" | "absent" as key, days] if isinstance(
+            owner := get_nested(data, outer), dict
+        ):
+            # Factors multiply, so a new one starts from 1. Of absences, only the first surely starts from 0.
+            if key == "day_factor" or key not in owner:
+                owner[key] = {**get_entries(owner, key)}
+                owner[key].setdefault(days, 1 if key == "day_factor" else 0)
         case [*outer, "by_need" | "by_segment" as kind, name]:
             if FALLBACK_KEY in (entries := get_entries(data, *locate(data, outer), kind)):
                 entries.setdefault(name, copy.deepcopy(entries[FALLBACK_KEY]))
