@@ -26,7 +26,9 @@ def headcount(trial):
 
 def restated_value(trial):
     key = trial.pick(lambda key: key.is_written)
-    assert_same(trial.apply(Change(key, key.old, key.old)).model, trial.base.model, key.path)
+    change = Change(key, key.old, key.old)
+    meant = trial.expect(change) if key.loc[0] == "behaviour" else trial.base.model  # it becomes known
+    assert_same(trial.apply(change).model, meant, key.path)
 
 
 def inside_a_mapping(trial):

@@ -50,6 +50,8 @@ def other_form(trial):
     path, typed, probe, meant = trial.rng.choice(_PROBES)
     if path == "touchpoints.counter.patience":  # a map cannot have it beside a queue's either
         assume(trial.load_if_valid(edit(trial.file, locate(path), typed)))
+    if path.endswith("12:00"):  # by hand too, a time needs a timetable to stand in
+        assume(look_up(trial.file, locate("arrivals.per_hour.09:00")))
     assert is_close(found := probe(trial.load_option({path: typed})), meant), f"{path}: {typed} gives {found}"
 
 

@@ -18,7 +18,7 @@ from tests.support.changes.values import draw_relative_change
 
 MAX_DRAWS = 200
 _OWN_SECTIONS = {
-    "delays": {"next", "outcomes"},
+    "special": {"next", "outcomes"},
     "appointments": {"appointments"},
     "programmes": {"programmes"},
 }
@@ -136,7 +136,7 @@ class Trial:
 
     def edit_by_hand(self, *changes):
         """Return the model with the meant values written into the file, or None if there is no such model."""
-        file, delays = self.file, {}
+        file, special = self.file, {}
         for change in changes:
             loc, value = change.key.loc, change.meant
             if value is None:
@@ -144,16 +144,18 @@ class Trial:
             if loc[-1] == "after" and "-" in value[1:] and value != change.typed:
                 # Nobody could write a scaled range of whole days by hand, so it is judged by its mean.
                 place = (*loc[:4], loc[4] if isinstance(loc[4], int) else 0, "after")
-                delays = {(*place, "days"): mean_min(value) / 1440, (*place, "variance"): UNCHECKED}
+                special |= {(*place, "days"): mean_min(value) / 1440, (*place, "variance"): UNCHECKED}
                 value = change.key.old
             if loc[0] == "behaviour":
                 file = {"behaviour": self.base.scenario.behaviour.data} | file
+                if value == change.key.old:  # a change marks it as known, but an unedited copy does not
+                    special |= {("behaviour", "known", number): UNCHECKED for number in range(len(changes))}
             file = edit(file, loc, value)
         if "behaviour" in file:  # its texts need quotes
             (self.folder / "behaviour.yaml").write_text(json.dumps(file["behaviour"]), "utf-8")
             file["behaviour"] = "behaviour.yaml"
         model = self.load_if_valid(file)
-        return model and model | delays
+        return model and model | special
 
     def expect(self, *changes):
         """Return the model of the edits by hand, which have to be valid for the draw to count."""

@@ -46,7 +46,10 @@ def draw_relative_change(rng, key):
     if rng.random() < 0.4:
         percent = sign * (20 if key.kind == "integer" else rng.choice([5, 20, 35]))
         scale = stretch if key.is_time else move
-        return Change(key, f"{percent:+}%", None if key.old is None else scale(key.old, 1 + percent / 100))
+        has_nothing_to_scale = key.old is None or (key.old == 0 and not key.is_written)
+        return Change(
+            key, f"{percent:+}%", None if has_nothing_to_scale else scale(key.old, 1 + percent / 100)
+        )
     return _add_time(key, sign) if key.is_time else _add_number(key, sign)
 
 
