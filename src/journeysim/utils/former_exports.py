@@ -192,7 +192,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "journey.patching.changes": (
             "CHANGE_KEYS build_patches parse_setting read_patches read_removals to_change_entry"
         ),
-        "journey.patching.documents": "apply_patches",
+        "journey.patching.compatibility": "apply_patches",
         "journey.patching.maps": "can_patch_recorded_days drop_orphaned_measurements reassign_recorded_needs",
         "journey.schema.demand": "Appointments BookedArrivals Population RecordedArrivals",
         "journey.schema.distributions": (
