@@ -17,6 +17,7 @@ ROOT = Path(__file__).resolve().parents[1]
 FOLDERS = ("src", "tools", "bench")
 WRAPPERS = (
     "journeysim.former_arguments",
+    "journeysim.journey.patching.compatibility",
     "journeysim.search.compatibility",
     "journeysim.branch.formulas",
     "journeysim.market.market_metrics",
