@@ -221,7 +221,7 @@ def build_ledger(lost, won, served_each=1.0, usually_served=1.0):
     return CustomerLedger(margin, closing, lost, won, cases, 0 * won, np.ones_like(won), people)
 
 
-@pytest.mark.parametrize("monthly_cases", [0.25, 2])
+@pytest.mark.parametrize("monthly_cases", [0.25, 1, 2])
 @pytest.mark.parametrize(("growth", "extra_cases"), [(4, 0), (0, 0.02)])
 def test_margins_and_costs(monthly_cases, growth, extra_cases):
     PAGE.states(
@@ -235,7 +235,8 @@ def test_margins_and_costs(monthly_cases, growth, extra_cases):
     option = build_ledger(lost, won, monthly_cases + extra_cases, monthly_cases)
     option = option.price_cases(build_ledger(lost, lost), np.array([monthly_cases]))
     closing, visiting = 1000 + growth * MONTHS, 1000 + growth * (MONTHS - 1)
-    margins = closing * 0.8 * 300 / 12 + visiting * 0.2 * 300 * (1 / 12 + extra_cases / 7)
+    value = min(60 / 7, 120 / (12 * monthly_cases))
+    margins = closing * 0.8 * 300 / 12 + visiting * (60 / 12 + extra_cases * value)
     costs = closing * 0.05 * 300 / 12 + won * 6 * 0.05 * 300
     assert_allclose(option.compute_cash_flow(BEHAVIOUR.money), margins - costs)
 
