@@ -1,0 +1,212 @@
+"""A case earns its business once, if it ends served, at whichever contact.
+
+The bank has about 8,300 cases a year, each worth 60 / 7, so a tenth of them make an NPV of about 18,000.
+"""
+
+from functools import cache
+from itertools import pairwise
+
+import pytest
+from tests.support.market.money_laws import DESK, run_bank
+
+pytestmark = pytest.mark.slow
+
+OUTCOMES = {"outcomes": {"done": {"kind": "success"}, "declined": {"kind": "loss"}}}
+CLOSING = OUTCOMES | {"touchpoints.desk.outcome": "done"}
+CLERKS = CLOSING | {"staff.clerks": {"count": 1}}
+FAILS, THEN, IF_FAILED, IF_ABANDONED = (
+    f"touchpoints.desk.{key}" for key in ("failure_rate", "next", "if_failed", "if_abandoned")
+)
+TEXT = {"channel": "sms", "service_time": "5 s"}
+APP = {"channel": "app", "service_time": "1 min"}
+FILE = {"lane": "back", "without_customer": True, "service_time": "2 min"}
+COURTESY, SHAKY = {"kano": "attractive"}, {"failure_rate": 0.3}
+ROOMY, IMPATIENT = {"staff": {"tellers": 4}}, {"patience": "3 min"}
+FAULTY = ROOMY | {"touchpoints": {"desk": DESK | {"failure_rate": 0.2}}}
+
+
+def add(**steps):
+    return {f"touchpoints.{name}": step for name, step in steps.items()}
+
+
+def start_with_form(route, **keys):
+    return {"needs.cash.start": "form"} | add(form=APP | {"next": route} | keys)
+
+
+def later(to, days=1, **keys):
+    return {"to": to, "after": f"{days} working days"} | keys
+
+
+def measure_business(options, journey=None, **settings):
+    result = run_bank(options, journey, **settings)
+    return {name: result[name]["npv_from_served"] for name in options}
+
+
+RATES = (0, 0.1, 0.3)
+EVER_WORSE = {
+    "failures at the desk": [{FAILS: rate} for rate in RATES],
+    "failures of a form": [start_with_form("desk", failure_rate=rate) for rate in RATES],
+    "failures the day before": [start_with_form(later("desk"), failure_rate=rate) for rate in RATES],
+    "failures at the second contact": [start_with_form(later("desk")) | {FAILS: rate} for rate in RATES],
+    "give-ups": [{"patience": time} for time in ("20 min", "8 min", "2 min")],
+    "later give-ups": [start_with_form(later("desk")) | {"patience": time} for time in ("20 min", "2 min")],
+    "withdrawals": [
+        CLOSING | start_with_form(later("desk", 3, patience=time)) for time in ("90 days", "2-10 days")
+    ],
+}
+
+
+@pytest.mark.parametrize("name", EVER_WORSE)
+def test_more_setbacks_serve_less(name):
+    found = measure_business({f"No. {number}": each for number, each in enumerate(EVER_WORSE[name])})
+    assert all(worse < better - 1000 for better, worse in pairwise(found.values())), found
+
+
+STARVED = (
+    CLERKS
+    | start_with_form("x")
+    | add(x=FILE | {"next": later("desk"), "served_by": "clerks", "service_time": "60 min"})
+)
+HALF_DECLINED = [
+    {"to": "leave", "outcome": "declined", "probability": 0.5},
+    {"to": "leave", "outcome": "done"},
+]
+NEUTRAL = {
+    "a door in front": {"needs.cash.start": "door"} | add(door={"next": "desk"}),
+    "a form in front": start_with_form("desk"),
+    "a form the day before": start_with_form(later("desk")),
+    "a message afterwards": {THEN: later("x")} | add(x=TEXT),
+    "a message after giving up": {IF_ABANDONED: "home"} | add(home={"next": later("x")}, x=TEXT),
+    "declining half": OUTCOMES | {THEN: HALF_DECLINED},
+    "a survey after giving up": {IF_ABANDONED: "x"} | add(x=APP | COURTESY),
+    "a complaint after giving up": CLERKS
+    | {IF_ABANDONED: "x"}
+    | add(x={"served_by": "clerks", "service_time": "2 min", "outcome": "declined"}),
+}
+RESCUES = {
+    "the app": {IF_ABANDONED: "x"} | add(x=APP | {"service_time": "5 min"}),
+    "a callback": {"touchpoints.desk.queue": {"callback": {"after": "10 s"}}},
+}
+NEGLECT = {
+    "a starved back office": STARVED,
+    "files that expire": STARVED | {"needs.cash.deadline": {"after": "10 days", "outcome": "declined"}},
+    "files that expire with a letter": STARVED
+    | {"needs.cash.deadline": {"after": "10 days", "to": "letter"}}
+    | add(letter={"outcome": "declined"}),
+}
+
+
+@cache
+def compare_with_no_give_ups():
+    found = measure_business(NEUTRAL | RESCUES | NEGLECT | {"ideal": {"staff.tellers.count": 5}}, IMPATIENT)
+    assert found["ideal"] > 20_000
+    return {name: value / found["ideal"] for name, value in found.items()}
+
+
+@pytest.mark.parametrize("name", NEUTRAL)
+def test_a_step_that_serves_nobody_more_changes_nothing(name):
+    assert abs(compare_with_no_give_ups()[name]) < 0.15
+
+
+@pytest.mark.parametrize("name", RESCUES)
+def test_a_customer_who_gives_up_can_be_served_elsewhere(name):
+    assert 0.7 < compare_with_no_give_ups()[name] < 1.05
+
+
+@pytest.mark.parametrize("name", NEGLECT)
+def test_neglecting_files_loses_business(name):
+    assert compare_with_no_give_ups()[name] < -0.5
+
+
+def fix_with(step, **more):
+    return {IF_FAILED: "x"} | add(x=step, **more)
+
+
+QUICK = DESK | {"service_time": "10 s"}
+SHARE_REPAIRED = {
+    "at once": (1, fix_with(DESK)),
+    "by trying again": (1, {IF_FAILED: "desk"}),
+    "the next day": (1, fix_with({"next": later("fix")}, fix=DESK)),
+    "for half": (0.5, fix_with({"next": [later("fix", probability=0.5), {"to": "leave"}]}, fix=DESK)),
+    "in seconds": (1, fix_with(QUICK)),
+    "in seconds, the next day": (1, fix_with({"next": later("fix")}, fix=QUICK)),
+    "in the back office": (1, fix_with(DESK | {"lane": "back"})),
+    "on the file": (1, CLOSING | fix_with({"next": "fix"}, fix=FILE)),
+    "on the file, failing for half": (
+        0.5,
+        CLOSING | fix_with({"next": "fix"}, fix=FILE | {"failure_rate": 0.5}),
+    ),
+    "before a failed offer": (1, fix_with(DESK | {"next": "offer"}, offer=APP | COURTESY | SHAKY)),
+    "by a courtesy": (0, fix_with(DESK | COURTESY)),
+    "by a message": (0, fix_with(TEXT | {"service_time": "1 min"})),
+    "by the way out": (0, fix_with({"service_time": "1 min"}) | {THEN: "x"}),
+}
+
+
+@cache
+def compare_with_no_failures():
+    options = {name: changes for name, (_, changes) in SHARE_REPAIRED.items()}
+    found = measure_business(options | {"ideal": {FAILS: 0}}, FAULTY)
+    assert found["ideal"] == pytest.approx(2 * 18_000, rel=0.15)
+    return {name: value / found["ideal"] for name, value in found.items()}
+
+
+@pytest.mark.parametrize("name", SHARE_REPAIRED)
+def test_a_failure_is_repaired(name):
+    share = SHARE_REPAIRED[name][0]
+    assert share - 0.15 < compare_with_no_failures()[name] < min(share + 0.15, 1.05)
+
+
+HARMLESS = {
+    "a lost message": {THEN: "x"} | add(x=TEXT | SHAKY),
+    "a lost message the next day": {THEN: later("x")} | add(x=TEXT | SHAKY),
+    "a short retry": {THEN: "x"} | add(x=APP | SHAKY | {"service_time": "10 s", "if_failed": "x"}),
+    "an unanswered status enquiry": OUTCOMES
+    | {"staff.agents": {"count": 1}, THEN: later("x", 5, status_enquiries={"to": "ask", "per_week": [1]})}
+    | add(
+        x={"outcome": "declined"}, ask={"served_by": "agents", "service_time": "30 min", "channel": "phone"}
+    ),
+    "a failed offer": {THEN: "x"} | add(x=DESK | COURTESY | SHAKY),
+    "a failed courtesy call": {THEN: later("x", 3)} | add(x=DESK | COURTESY | SHAKY | {"channel": "phone"}),
+    "a failed welcome": start_with_form("desk", if_failed="desk", **COURTESY, **SHAKY),
+    "a file that rarely fails": OUTCOMES
+    | {THEN: "x"}
+    | add(x=FILE | {"failure_rate": 0.001, "outcome": "declined"}),
+}
+HARMFUL = {
+    "a welcome that sends customers away": start_with_form("desk", **COURTESY, **SHAKY),
+    "a file": OUTCOMES | {THEN: "x"} | add(x=FILE | SHAKY | {"outcome": "done"}),
+    "a file and then a letter": OUTCOMES
+    | {THEN: "x"}
+    | add(x=FILE | SHAKY | {"outcome": "done"} | {"if_failed": "letter"}, letter=TEXT),
+}
+
+
+@cache
+def measure_further_failures():
+    return measure_business(HARMLESS | HARMFUL, ROOMY)
+
+
+@pytest.mark.parametrize("name", HARMLESS)
+def test_a_failure_beside_the_business_loses_none(name):
+    assert abs(measure_further_failures()[name]) < 5000
+
+
+@pytest.mark.parametrize("name", HARMFUL)
+def test_a_failure_that_ends_the_case_loses_it(name):
+    assert measure_further_failures()[name] == pytest.approx(-3 * 18_000, rel=0.2)
+
+
+@pytest.mark.parametrize("before", [{}, start_with_form(later("desk"))], ids=["first", "second"])
+def test_a_lost_sale_is_not_charged_twice(before):
+    sales = {
+        "outcomes": {"sold": {"kind": "success", "value": 40}},
+        "touchpoints": {"desk": DESK | {"outcome": "sold"}},
+    }
+    assert abs(measure_business({"Faulty": before | {FAILS: 0.2}}, sales)["Faulty"]) < 2000
+
+
+def test_frequent_use_of_an_app_is_not_priced_like_visits():
+    app = {"arrivals": "40 per hour", "staff": {}, "touchpoints": {"desk": APP | {"failure_rate": 0.1}}}
+    result = run_bank({"Mended": {FAILS: 0}}, app)
+    assert 1 < result["Mended"]["margin_per_year"] / result["Today"]["margin_per_year"] < 1.11
