@@ -154,3 +154,18 @@ def test_referred_customers_churn_less_after_programme_ends(key, factor):
     assert won > 30
     assert saved == pytest.approx(won * (P - (1 - (1 - P) ** factor)), rel=0.1)
     assert (state.bank[option.option_state.memory["referred_churn"] < 1] == OURS).all()
+
+
+@pytest.mark.slow
+def test_win_back_finds_those_who_left_before_the_warm_up():
+    programme = {"win_back": 0.4, "after_months": 18}
+    ((today, option),) = simulate(programme, customers=3000, months=6, warm_up_months=6)
+    # They must have stayed with their next bank for 17 months.
+    assert monthly(option, "programme_treated").mean() == pytest.approx(3000 * P * (1 - P) ** 17, rel=0.15)
+    assert len(today.option_state.market.timeline.months) == 12
+
+
+def test_those_who_left_before_the_warm_up_change_nothing_until_they_return():
+    ((today, option),) = simulate({"win_back": 1e-12, "after_months": 5})
+    assert monthly(option, "programme_treated").all()
+    assert monthly(option, "customers") == pytest.approx(monthly(today, "customers"))

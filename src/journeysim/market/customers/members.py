@@ -19,6 +19,14 @@ JOINED, RETAINED = 0, 1
 """The cohorts of `Members.expected`: those who joined during the horizon, and today's customers."""
 
 
+@dataclass(frozen=True)
+class Joiners:
+    """The new customers who enter a state because of the way in which they joined."""
+
+    person: IntArray  # the simulated ones
+    expected: FloatArray  # shape (segments,)
+
+
 @dataclass
 class Members:
     """The simulated and the expected customers in one state."""
@@ -36,6 +44,7 @@ class Members:
     entry: list[FloatArray] = field(default_factory=list)
     retained_share: list[FloatArray] = field(default_factory=list)
     share: list[FloatArray] = field(default_factory=list)
+    due: Joiners | None = None  # those who enter at the start of the coming month
 
 
 @dataclass

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from datetime import date
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -18,15 +19,25 @@ import numpy as np
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.word_of_mouth_schema import Programme
-from journeysim.market.settings import CALIBRATION_MONTHS, Market, count_whole_months
+from journeysim.market.settings import (
+    CALIBRATION_MONTHS,
+    MONTHS_PER_YEAR,
+    Market,
+    add_months,
+    count_whole_months,
+)
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 if TYPE_CHECKING:
     from journeysim.market.dynamics.option_state import OptionState
 
-# Keys of `OptionState.memory`; both are arrays of shape (people,).
+# Keys of `OptionState.memory`; all are arrays of shape (people,).
 _REFERRED_CHURN = "referred_churn"  # factor on the churn hazard of customers won by a referral
 _TENURE_AT_CHURN = "tenure_at_leaving"  # each person's tenure at the bank that they last left
+_EARLIER_DEPARTURE = "earlier_departure"  # the month before the warm-up in which a person left us, or NaN
+
+_MIDDLE_DAY = 16
+"""A simulated month that starts after this day lies mostly in the next calendar month."""
 
 
 @dataclass(frozen=True)
@@ -52,10 +63,24 @@ def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
     ``elapsed`` counts months from 0 at the start of the horizon, and is negative during the warm-up. A
     programme that is already running on the first day counts as established: it runs throughout the warm-up,
     so that the baseline is calibrated with it.
+
+    The dates must reach into both the simulated month and the calendar month that it stands for, so March is
+    one month whichever day the run starts on. A programme that is too short for that still gets one month.
     """
     start, end, start_date = programme.from_, programme.until, market.start_date
-    has_begun = start is None or start < start_date or count_whole_months(start_date, start) <= elapsed
-    return has_begun and (end is None or max(elapsed, 0) <= count_whole_months(start_date, end))
+    if end is not None and end < start_date:
+        return False
+    if start is None or start < start_date:
+        start, elapsed = start_date, max(elapsed, 0)
+    first = max(_find_months(start_date, start))
+    has_ended = end is not None and elapsed > min(_find_months(start_date, end))
+    return elapsed == first or (elapsed > first and not has_ended)
+
+
+def _find_months(start_date: date, day: date) -> tuple[int, int]:
+    """Return the simulated month that contains a day, and the one that stands for its calendar month."""
+    calendar_start = add_months(start_date.replace(day=1), 1 if start_date.day > _MIDDLE_DAY else 0)
+    return count_whole_months(start_date, day), count_whole_months(calendar_start, day)
 
 
 def count_win_back_warm_up_months(market: Market) -> int:
@@ -65,6 +90,46 @@ def count_win_back_warm_up_months(market: Market) -> int:
     """
     delays = [each.after_months for each in market.programmes.values() if is_active(each, market, -1)]
     return max(delays) + CALIBRATION_MONTHS if any(delays) else 0
+
+
+def sample_earlier_departures(option: OptionState, streams: RandomStreams) -> None:
+    """Choose the rivals' customers who left us before the warm-up, if a win-back reaches that far back.
+
+    A longer warm-up would change the results of every other option. Assumption: the past repeats the warm-up.
+    Each of its former customers therefore has a counterpart of the same segment and tenure in each earlier
+    span of that length, unless the counterpart has moved on since.
+    """
+    state, market, rules = option.state, option.market, option.behaviour.churn
+    if all(each.after_months <= market.warm_up_months for each in market.programmes.values()):
+        return
+    span_months = market.warm_up_months - int(state.left_month.min(initial=0))  # a custom hazard adds a past
+    stays_in_town = np.exp(-(rules.died + rules.moved) * span_months / MONTHS_PER_YEAR)
+    u = streams.uniforms(
+        "earlier departures", DrawId.of(np.arange(state.people), 0, np.zeros_like(state.bank))
+    )
+    departure = option.memory[_EARLIER_DEPARTURE] = np.full(state.people, np.nan)
+    tenure = option.memory[_TENURE_AT_CHURN]
+    for segment in range(len(market.segments)):
+        at_rivals = np.flatnonzero((state.bank != OURS) & (state.segment == segment))
+        at_rivals = at_rivals[np.argsort(u[at_rivals], kind="stable")]
+        former = at_rivals[state.left_bank[at_rivals] == OURS]
+        unmoved = at_rivals[state.left_bank[at_rivals] < 0]
+        survival, spans = stays_in_town * unmoved.size / max(at_rivals.size, 1), 0
+        while former.size:
+            spans += 1
+            former = former[u[former] < survival**spans][: unmoved.size]
+            counterparts, unmoved = np.split(unmoved, [former.size])
+            departure[counterparts] = state.left_month[former] - spans * span_months
+            tenure[counterparts] = tenure[former]
+
+
+def _flag_former_customers(option: OptionState, left_month: int) -> BoolArray:
+    """Return a mask of the people who left us in a given month and have not changed banks since."""
+    state = option.state
+    has_left = (state.left_bank == OURS) & (state.left_month == left_month)
+    if _EARLIER_DEPARTURE in option.memory:
+        has_left |= option.memory[_EARLIER_DEPARTURE] == left_month
+    return np.asarray(has_left & (state.bank != OURS))
 
 
 def compute_programme_effects(
@@ -100,7 +165,7 @@ def compute_programme_effects(
             contacted[name] = ours & apply_filters(option, programme, state.tenure)
             not_saved[contacted[name]] *= 1 - effect
         elif _TENURE_AT_CHURN in option.memory:
-            left = ~ours & (state.left_bank == OURS) & (state.left_month == month - programme.after_months)
+            left = _flag_former_customers(option, month - programme.after_months)
             covered[name] = left & apply_filters(option, programme, option.memory[_TENURE_AT_CHURN])
             not_recruited[covered[name]] *= 1 - effect
     for name, programme, effect in iter_active_programmes(option, "referral_conversion_rate", elapsed):
@@ -124,6 +189,8 @@ def record_movers(option: OptionState, person: IntArray) -> None:
     option.memory[_TENURE_AT_CHURN][person] = np.minimum(option.state.tenure[person], np.iinfo(np.int16).max)
     if _REFERRED_CHURN in option.memory:
         option.memory[_REFERRED_CHURN][person] = 1.0
+    if _EARLIER_DEPARTURE in option.memory:
+        option.memory[_EARLIER_DEPARTURE][person] = np.nan
 
 
 def mark_referred(

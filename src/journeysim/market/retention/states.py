@@ -15,6 +15,7 @@ from journeysim.market.customers.flows import RETAINED_COHORT, CustomerFlows
 from journeysim.market.customers.members import (
     JOINED,
     RETAINED,
+    Joiners,
     Members,
     add_entries,
     age_members,
@@ -55,7 +56,7 @@ def compute_switching_hazard(churn_per_year: float, rules: ChurnRules) -> float:
 
 
 def begin_states(option: OptionState, month: int, elapsed: int, streams: RandomStreams) -> None:
-    """End the states whose time is up, start those of added customers, and decide who stays away."""
+    """End the states whose time is up, start those of new customers, and decide who stays away."""
     state, states = option.state, option.states
     if not option.market.states and not states.members:
         return
@@ -65,6 +66,9 @@ def begin_states(option: OptionState, month: int, elapsed: int, streams: RandomS
         age_members(each.expected, each.form)
         if each.form.months is not None:
             each.months_left -= each.months_left > 0
+        if each.due is not None:
+            _admit_joiners(each, each.due)
+            each.due = None
     if elapsed <= 0:
         is_ours = state.bank == OURS
         is_ours[added] = False
@@ -76,7 +80,8 @@ def begin_states(option: OptionState, month: int, elapsed: int, streams: RandomS
     for name, each in states.members.items():
         if "new_customers" in each.form.joined_by:
             count = np.bincount(state.segment[added], minlength=len(option.market.segments))
-            _add_joiners(option, each, added, count, 1.0, _draw(streams, "added", name, added, month))
+            u = _draw(streams, "added", name, added, month)
+            _admit_joiners(each, _select_joiners(option, each.form, added, count, 1.0, u))
         visit_factor[each.months_left > 0] *= each.form.visit_factor
     states.added = state.stays_away = None
     if (rare := np.flatnonzero(visit_factor < 1)).size:
@@ -110,20 +115,23 @@ def _find_first_members(
     return Members(form, months_left, expected, bad_months, form.churn_factor)
 
 
-def _add_joiners(
+def _select_joiners(
     option: OptionState,
-    members: Members,
+    form: CustomerState,
     people: IntArray,
     expected: FloatArray | IntArray,
     eligible_share: float,
     u: FloatArray,
-) -> None:
-    """Let new customers enter a state. ``expected`` is their number by segment, and ``u`` their draws."""
-    form = members.form
+) -> Joiners:
+    """Return which new customers enter a state, given their ``expected`` number by segment and draws."""
     chance = eligible_share * form.probability * _flag_segments(option.market, form)
-    members.months_left[people[u < chance[option.state.segment[people]]]] = form.duration
-    members.expected[form.duration, JOINED] += expected * chance
-    members.entered += float(expected @ chance)
+    return Joiners(people[u < chance[option.state.segment[people]]], expected * chance)
+
+
+def _admit_joiners(members: Members, joiners: Joiners) -> None:
+    members.months_left[joiners.person] = members.form.duration
+    members.expected[members.form.duration, JOINED] += joiners.expected
+    members.entered += float(joiners.expected.sum())
 
 
 # During a month
@@ -228,9 +236,13 @@ def move_members(
     for name, each in option.states.members.items():
         each.months_left[movers], each.bad_months[:, movers] = 0, _NEVER
         if count := sum(number for way, number in by_choice.items() if way in each.form.joined_by):
-            joiners = movers[option.state.bank[movers] == OURS]
-            u = _draw(streams, "joined", name, joiners, month)
-            _add_joiners(option, each, joiners, flows.acquired, count / sum(by_choice.values()), u)
+            won, share = movers[option.state.bank[movers] == OURS], count / sum(by_choice.values())
+            u = _draw(streams, "joined", name, won, month)
+            joiners = _select_joiners(option, each.form, won, flows.acquired, share, u)
+            if each.form.months is None:
+                _admit_joiners(each, joiners)
+            else:  # this month's visits and churn are over, so it must not count as one of the state's
+                each.due = joiners
 
 
 def count_members(option: OptionState) -> StateFigures:
