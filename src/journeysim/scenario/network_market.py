@@ -76,13 +76,15 @@ class MarketNetwork:
         }
 
     def fit_segments(
-        self, journey: Journey, problems: list[Problem], warnings: list[Problem]
+        self, maps: list[Journey], problems: list[Problem], warnings: list[Problem]
     ) -> MarketNetwork:
-        """Report the segments of the network to which the journey map gives no share.
+        """Report the segments of the network to which no branch's map gives a share.
 
         If the scenario does not name their column, the network is returned without it.
         """
-        known = [name for name, segment in journey.segments.items() if segment.share]
+        known = dict.fromkeys(
+            name for each in maps for name, segment in each.segments.items() if segment.share
+        )
         errors = [
             self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
             for name in self.edges.segments

@@ -46,8 +46,11 @@ def _find_price_change(card: Scorecard, option: OptionResult) -> Iterator[Findin
             is_too_high=card.compute_max_price_rise(option) > MAX_MEASURED_PRICE_RISE,
         )
         segment = max(changes, key=lambda name: abs(changes[name]))
-        sales = card.definitions[option.name].journey.segments[segment].sales_factor * (1 + changes[segment])
-        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sales:.3g}")
+        factor, *others = {
+            each.segments[segment].sales_factor for each in card.definitions[option.name].branch_maps
+        }
+        sales = f"{changes[segment]:+.1%}" if others else f"{factor * (1 + changes[segment]):.3g}"
+        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sales}")
 
 
 def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:

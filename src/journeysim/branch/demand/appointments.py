@@ -171,6 +171,11 @@ def compare_bookings(
     return BookingComparison(in_baseline, in_option, unmet, zeros)
 
 
+def count_appointments(journey: Journey, days: Collection[date]) -> float:
+    """Return the expected number of appointments that customers attend on some dates."""
+    return float(_count_attended_bookings(journey, days, journey, journey.arrivals.appointments).sum())
+
+
 def _count_attended_bookings(
     journey: Journey, days: Collection[date], segment_map: Journey, rule: Appointments | None
 ) -> FloatArray:

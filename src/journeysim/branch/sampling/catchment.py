@@ -202,9 +202,7 @@ class BranchCustomers:
 
         The result has shape (2, segments). Its rows have the same mean, unless the candidates replay a log.
         """
-        offsets = self.catchment.segment_offsets.tolist()
-        is_customer = self.is_customer.take(self.catchment.members)
-        share = [np.count_nonzero(is_customer[a:b]) / max(b - a, 1) for a, b in pairwise(offsets)]
+        share = self._compute_customer_share()
         counts = np.zeros((2, len(share)))
         for candidates in batches:
             comes = self.has_customer(candidates.person)
@@ -214,6 +212,20 @@ class BranchCustomers:
                 counts[1, segment] += np.count_nonzero(is_member)
         counts[1] *= share
         return counts
+
+    def compute_booking_shortfall(self) -> FloatArray:
+        """Return the bookings that are missing for each one that is made, shape (segments,).
+
+        They are missing because the list of slots does not grow with the customers; see `_draw_bookers`.
+        """
+        per_initial_customer = self._compute_customer_share() * self.catchment.members_per_customer
+        return np.maximum(per_initial_customer - 1, 0.0)
+
+    def _compute_customer_share(self) -> FloatArray:
+        """Return the share of the people nearby who are customers, shape (segments,)."""
+        offsets = self.catchment.segment_offsets.tolist()
+        is_customer = self.is_customer.take(self.catchment.members)
+        return np.array([np.count_nonzero(is_customer[a:b]) / max(b - a, 1) for a, b in pairwise(offsets)])
 
     def has_customer(self, person: IntArray) -> BoolArray:
         """Return whether each given person is a customer of the branch."""
