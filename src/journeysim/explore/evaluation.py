@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import (
@@ -17,7 +18,7 @@ from journeysim.explore.preview import Preview, summarise_replications
 from journeysim.explore.replications import Measurement
 from journeysim.explore.results import OptionFigures, Snapshot
 from journeysim.explore.verdict import judge_what_if
-from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.tasks import build_branch_tasks
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.scenario import Scenario
@@ -62,10 +63,11 @@ class Evaluation:
             judgement=judge_what_if(scenario, by_option) if by_option[1:] else None,
         )
 
-    def simulate_market(self, pool: WarmPool) -> Iterator[Snapshot]:
+    def simulate_market(self, pool: WarmPool, *, may_defer_npv: bool) -> Iterator[Snapshot]:
         """Simulate a what-if option in a customer market, and yield interim and final results.
 
-        The first results report the progress of the warm-up. The others follow as replications finish.
+        The first results report the progress of the warm-up. The others follow as replications finish. With
+        ``may_defer_npv``, the year comes before an NPV that needs a longer simulation.
         """
         for done in pool.follow_warm_up(self.checkpoint):
             yield replace(self.first, warm_up=done / pool.steps)
@@ -85,29 +87,55 @@ class Evaluation:
         shifted = shift_metrics(metrics, self.today, self.what_if)
         warm = replace(warm, what_if=OptionFigures(build_branch_figures(shifted, self.what_if, self.sketch)))
         yield warm
-        yield from self._estimate_year(warm, pool, estimator)
+        self.checkpoint()
+        measure = partial(pool.measure, self.load_scenario(), self.checkpoint)
+        year = yield from self._estimate_year(warm, measure(may_defer_npv=may_defer_npv), estimator)
+        if not year.final:
+            yield from self._add_npv(year, measure(may_defer_npv=False), estimator)
 
     def _estimate_year(
-        self, warm: Snapshot, pool: WarmPool, estimator: MarketEstimator
+        self, snapshot: Snapshot, measurements: Iterator[Measurement], estimator: MarketEstimator
+    ) -> Generator[Snapshot, None, Snapshot]:
+        """Yield updated estimates of the year as replications finish, and return the last."""
+        finished, enough = [], min(_MIN_REPLICATIONS, snapshot.replications)
+        for measurement in measurements:
+            finished.append(measurement)
+            if len(finished) >= enough and any(each.town for each in finished):
+                snapshot = self._summarise(snapshot, finished, estimator)
+                yield snapshot
+        return snapshot
+
+    def _add_npv(
+        self, year: Snapshot, measurements: Iterator[Measurement], estimator: MarketEstimator
     ) -> Iterator[Snapshot]:
-        """Simulate a what-if option for a year, yielding updated estimates as replications finish."""
-        self.checkpoint()
-        scenario, branch, town = self.load_scenario(), warm.what_if.branch, None
-        finished: list[Measurement] = []
-        for measurement in pool.measure(scenario, self.checkpoint):
-            # A fixed order makes the sums, and so the final figures, independent of which worker is faster.
-            finished = sorted([*finished, measurement], key=lambda each: each.replication)
-            town = town or measurement.town
-            is_final = len(finished) == warm.replications
-            if town is None or not (is_final or len(finished) >= _MIN_REPLICATIONS):
-                continue
-            if is_final:
-                rows = [[each.rows for each in option] for option in (estimator.today, finished)]
-                branch = build_branch_figures(average_what_if(rows[1], scenario), self.what_if, scenario)
-                warm = replace(warm, judgement=judge_what_if(scenario, rows))
-            figures, effect = estimator.estimate(finished, town)
-            effect = replace(effect, annual_cost=effect.annual_cost + scenario.options[-1].cost_per_year)
-            what_if = OptionFigures(branch, figures)
-            yield replace(
-                warm, final=is_final, replications_done=len(finished), what_if=what_if, effect=effect
-            )
+        """Yield the finished year with the progress of the longer simulations, and then the final results."""
+        finished = []
+        for measurement in measurements:
+            finished.append(measurement)
+            if len(finished) < year.replications:
+                yield replace(year, npv_replications_done=len(finished))
+        yield self._summarise(year, finished, estimator)
+
+    def _summarise(
+        self, snapshot: Snapshot, finished: Sequence[Measurement], estimator: MarketEstimator
+    ) -> Snapshot:
+        """Return a snapshot with the figures of the finished replications, of which one has the town."""
+        # A fixed order makes the sums, and so the final figures, independent of which worker is faster.
+        finished = sorted(finished, key=lambda each: each.replication)
+        scenario, branch, judgement = self.load_scenario(), snapshot.what_if.branch, None
+        is_complete = len(finished) == snapshot.replications
+        is_npv_pending = any(each.is_npv_pending for each in finished)
+        if is_complete:
+            rows = [[each.rows for each in option] for option in (estimator.today, finished)]
+            branch = build_branch_figures(average_what_if(rows[1], scenario), self.what_if, scenario)
+            judgement = judge_what_if(scenario, rows, is_npv_pending=is_npv_pending)
+        figures, effect = estimator.estimate(finished, next(each.town for each in finished if each.town))
+        return replace(
+            snapshot,
+            final=is_complete and not is_npv_pending,
+            replications_done=len(finished),
+            npv_replications_done=0 if is_npv_pending else None,
+            what_if=OptionFigures(branch, figures),
+            effect=replace(effect, annual_cost=effect.annual_cost + scenario.options[-1].cost_per_year),
+            judgement=judgement,
+        )

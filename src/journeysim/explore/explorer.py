@@ -9,7 +9,7 @@ from collections import OrderedDict
 from collections.abc import Callable, Generator, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from functools import cache, partial
 from numbers import Integral
 from typing import Any, Self
@@ -32,7 +32,7 @@ from journeysim.explore.sliders import (
 )
 from journeysim.explore.workers import Cancelled, make_checkpoint
 from journeysim.journey.checks.outcomes import has_outcomes
-from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.scenario import Scenario
@@ -55,6 +55,7 @@ class _Request:
     changes: dict[str, Any]  # the what-if's ``set`` in the scenario
     only_sliders: bool  # whether all changes come from the sliders
     checkpoint: Checkpoint
+    may_defer_npv: bool = True  # shows the year sooner, but simulates it twice
 
     @property
     def key(self) -> str:
@@ -176,7 +177,9 @@ class Explorer:
             "replications": self.scenario.replications,
             "has_percentiles": self.scenario.replications >= MIN_SAMPLES_FOR_PERCENTILES,
             "draws_worlds": self.scenario.draws_worlds,
-            "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
+            "has_margins": any(
+                segment.margin_per_year for each in today.branch_maps for segment in each.segments.values()
+            ),
             "has_outcomes": has_outcomes(journey),
             # The days are unknown if a team is overloaded, or if no case succeeds within the preview.
             "takes_days": cases is not None and (cases.days is None or cases.days >= 1),
@@ -221,7 +224,7 @@ class Explorer:
         """Simulate a what-if option, and yield increasingly accurate results until they are final.
 
         The first result has only the figures for the branch. Further results report the progress of the
-        warm-up, and then the estimate after each replication.
+        warm-up, and then the estimate after each replication. An NPV that cannot be extrapolated comes last.
 
         A call cancels the previous what-if, whose iterator then ends without a final result.
 
@@ -236,13 +239,7 @@ class Explorer:
         InputError
             If a slider value is invalid or, during the iteration, if the what-if cannot be simulated.
         """
-        checked = self.check(values)
-        listed = self._list_changes(checked, changes)
-        with self._lock:
-            baseline = self._baseline.with_option(option)
-            self.cancel()
-            checkpoint = make_checkpoint(self._cancellation)
-            return self._serve(_Request(baseline, checked, listed, not changes, checkpoint))
+        return self._serve(self._begin_request(values, changes, option))
 
     def evaluate(
         self,
@@ -262,7 +259,8 @@ class Explorer:
         StoppedEarly
             If another thread cancels the what-if.
         """
-        for snapshot in self.stream(values, changes=changes, option=option):
+        request = self._begin_request(values, changes, option)
+        for snapshot in self._serve(replace(request, may_defer_npv=False)):
             if snapshot.final:
                 return snapshot
         raise StoppedEarly("the what-if was cancelled")
@@ -320,6 +318,18 @@ class Explorer:
             self.cancel()
             self._close_pool()
             self._pool = None
+
+    def _begin_request(
+        self, values: Mapping[str, int] | None, changes: Mapping[str, Any] | None, option: str | None
+    ) -> _Request:
+        """Check a what-if, and cancel the previous one."""
+        checked = self.check(values)
+        listed = self._list_changes(checked, changes)
+        with self._lock:
+            baseline = self._baseline.with_option(option)
+            self.cancel()
+            checkpoint = make_checkpoint(self._cancellation)
+            return _Request(baseline, checked, listed, not changes, checkpoint)
 
     def _list_changes(self, values: Mapping[str, int], changes: Mapping[str, Any] | None) -> dict[str, Any]:
         if changes is not None and not isinstance(changes, Mapping):
@@ -383,7 +393,8 @@ class Explorer:
             yield evaluation.first
             yield evaluation.simulate_branch()
             return
-        yield from evaluation.simulate_market(self._open_pool(request.checkpoint))
+        pool = self._open_pool(request.checkpoint)
+        yield from evaluation.simulate_market(pool, may_defer_npv=request.may_defer_npv)
 
     def _preview(self, request: _Request) -> Evaluation:
         """Simulate a what-if option at one branch to give quick preliminary results.

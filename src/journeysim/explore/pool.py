@@ -20,7 +20,7 @@ from journeysim.explore.memory import compute_storage_budget, count_fitting_work
 from journeysim.explore.replications import Measurement, PreparedReplication, ReplicationStore
 from journeysim.explore.results import Town
 from journeysim.explore.workers import Job, LocalWorker, ProcessWorker, WorkerLost, make_checkpoint
-from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.processors import count_cores
 from journeysim.running.tasks import MarketTask, build_market_task
 from journeysim.scenario.scenario import Scenario
@@ -86,7 +86,9 @@ class WarmPool:
             else:
                 time.sleep(_POLL_SECONDS)
 
-    def measure(self, scenario: Scenario, checkpoint: Checkpoint) -> Iterator[Measurement]:
+    def measure(
+        self, scenario: Scenario, checkpoint: Checkpoint, *, may_defer_npv: bool
+    ) -> Iterator[Measurement]:
         """Simulate a what-if option in every replication, and yield the results as they arrive."""
         assert self.warm_up is not None
         task, town = build_market_task(scenario), self.warm_up.town
@@ -97,6 +99,7 @@ class WarmPool:
                 task=task,
                 replication=number,
                 neighbours=neighbours if number == town.replication else None,
+                may_defer_npv=may_defer_npv,
             )
             for number in self.warm_up.order
         }

@@ -180,7 +180,7 @@ class MarketEffect:
     word_of_mouth : the part of ``customers`` that is caused by word of mouth.
     word_of_mouth_share : ``word_of_mouth`` as a share of ``customers``; None if the change is less than one
         customer or the share is not between 0 and 1.
-    npv : the 3-year net present value of the what-if.
+    npv : the 3-year net present value of the what-if; NaN while it is pending (see `Snapshot`).
     annual_cost : change in the annual staff cost, plus the option's ``cost_per_year``.
     retained_low, retained_high : the likely range of the what-if's `MarketFigures.retained`, given today's.
     """
@@ -201,7 +201,8 @@ class Judgement:
 
     Attributes
     ----------
-    verdict : ``choose``, ``keep``, ``undecided``, ``trade_off``, ``too_few`` or ``no_choice``.
+    verdict : ``choose``, ``keep``, ``undecided``, ``trade_off``, ``too_few`` or ``no_choice``. It is
+        ``pending``, without words, as long as the NPV is.
     effects : ``better``, ``worse``, ``uncertain`` or ``same`` for each of the main metrics, by name.
     words : the verdict in a few words, by language.
     steps : like ``effects``, for the mean wait or the days of work at each touchpoint.
@@ -226,15 +227,18 @@ class Snapshot:
     ----------
     values : the values of the sliders that differ from today.
     model : the word-of-mouth model; None without a market.
-    final : whether all replications have finished. Until then, every figure is preliminary.
+    final : whether all simulations have finished, including those for the NPV.
     warm_up : the progress of the market's warm-up, from 0 to 1.
-    replications_done, replications : the numbers of finished replications and of all replications.
+    replications_done, replications : the numbers of finished replications and of all replications. Until
+        they are equal, every figure is preliminary.
     scenario_yaml : a scenario for which ``journeysim run`` gives the final figures.
     today, what_if : the figures without and with the changes.
     effect : the differences in customers and money; None as long as ``what_if.market`` is None.
-    judgement : the decision on the what-if; None until the figures are final, or if nothing is changed.
+    judgement : the decision on the what-if; None until all replications finish, or if nothing is changed.
     moves : a phrase for each slider that differs from today, by language.
     option : the scenario's own option from which the what-if starts, if any.
+    npv_replications_done : the number of finished simulations of 36 months while the NPV is pending, and
+        otherwise None. They follow the year if the NPV cannot be extrapolated.
     """
 
     values: dict[str, int]
@@ -250,9 +254,11 @@ class Snapshot:
     judgement: Judgement | None = None
     moves: dict[str, list[str]] = field(default_factory=dict, repr=False)
     option: str | None = field(default=None, repr=False)
+    npv_replications_done: int | None = field(default=None, repr=False)
 
     def to_dict(self) -> dict[str, Any]:
         """Return the results of the what-if as nested dictionaries and lists that can be saved as JSON."""
         # `asdict` would take ten times as long for the thousands of stories.
-        document: dict[str, Any] = json.loads(json.dumps(self, default=vars, allow_nan=False))
+        text = json.dumps(self, default=vars)
+        document: dict[str, Any] = json.loads(text, parse_constant=lambda _nan: None)
         return document

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from journeysim.errors import JourneySimError
 from journeysim.explore.replications import ReplicationStore
 from journeysim.language import gettext_noop
-from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.workers import WorkerExecutor
 
 T = TypeVar("T")

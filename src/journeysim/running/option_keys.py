@@ -64,6 +64,7 @@ def compute_run_keys(scenario: Scenario, tasks: Sequence[AnyTask], engine: str) 
         scenario.target_wait_min,
         scenario.parameter_sampling,
         scenario.has_break_even,
+        scenario._has_npv,
     ]
     shared["baseline"] = _describe(scenario, scenario.baseline_option)
     keys, changes = {}, json.dumps(scenario.settings["options"], ensure_ascii=False)

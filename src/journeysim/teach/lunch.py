@@ -35,6 +35,7 @@ from journeysim.teach.year_projection import (
     compute_year_id,
     count_initial_customers,
     load_saved_year,
+    omit_npv,
     run_year,
     save_year,
 )
@@ -243,7 +244,7 @@ class LunchGame:
                     progress(done, total)
 
             self.year_progress = 0.0
-            result = run_year(self.build_year_scenario(asked), report_progress, jobs)
+            result = run_year(omit_npv(self.build_year_scenario(asked)), report_progress, jobs)
             self.lost[self.best_plan] = 0.0
             for option in result.options[1:]:
                 gain = option.versus_baseline["customers_end"].difference

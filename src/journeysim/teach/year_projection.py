@@ -113,6 +113,9 @@ def project_years(
             if len(batch) == 1
             else scenario.baseline_option.journey.name
         )
+        # A generated lesson's chain shows the NPV, and its town is judged as in the answer.
+        if not any(each.is_generated for each in batch.values()):
+            scenario = omit_npv(scenario)
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
         chain = record_chain(result) if all(each.is_generated for each in batch.values()) else {}
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
@@ -147,6 +150,13 @@ def _load_projection(lesson: Lesson, year_id: str) -> YearProjection | None:
     except TypeError:  # not saved, or saved with other fields
         return None
     return None if is_reworded(year.chain, lesson.year) else year
+
+
+def omit_npv(scenario: Scenario) -> Scenario:
+    """Return a scenario that is simulated without an NPV, unless a stopping rule may depend on it."""
+    if scenario.stop_rule is not None:
+        return scenario
+    return replace(scenario, has_break_even=False, _has_npv=False)
 
 
 def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:

@@ -162,6 +162,20 @@ def test_scenario_is_shown_if_the_clipboard_is_unavailable(open_page, server, ex
     assert page.locator("textarea").input_value() == explorer.format_scenario(ONE_TELLER)
 
 
+def test_pending_npv_shows_no_amount_beside_the_finished_year(open_page, server):
+    page = open_page(server.address, values=ONE_TELLER)
+    headline = page.locator("h1").inner_text()
+    page.evaluate("""() => {
+        Object.assign(journeysim.state.snapshot, { final: false, npv_replications_done: 1 });
+        journeysim.state.snapshot.effect.npv = { mean: null, low: null, high: null };
+    }""")
+    for _ in range(2):  # each change of language renders the page
+        page.keyboard.press("l")
+    assert "3-year NPV: still simulating…" in page.locator("#details").inner_text()
+    assert page.locator("#status").inner_text() == "3 years: 1 of 2 simulations"
+    assert page.locator("body:not(.approximate) h1").inner_text() == headline
+
+
 def test_switching_the_model_shows_the_warm_up_and_preliminary_figures(open_page, tmp_path):
     with create_explorer(tmp_path) as explorer, serve(explorer) as server:
         page = open_page(server.address)

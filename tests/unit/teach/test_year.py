@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -15,6 +16,7 @@ from tests.support.pages.small_lesson import SMALL_LESSON, small_lesson
 from tests.support.pages.trainer_page import Open, go_to, read_drawn_texts, record_drawn_texts
 
 from journeysim import load_scenario, run, what_if
+from journeysim.running import tasks
 from journeysim.scenario import compute_run_id
 from journeysim.teach import Lesson, LessonPage, add_translations, load_lesson, load_lessons, year_projection
 from journeysim.teach.year_projection import SAVED_YEARS_FILE, project_years
@@ -78,6 +80,25 @@ def test_lessons_share_one_run_and_have_the_numbers_of_separate_runs(runs: list[
         shown = build_year_data(lesson, year)
         assert shown["customers"][-1] == pytest.approx(today.metrics["customers_end"].mean, abs=0.6)
         assert shown["text"] == f"2 months like this: about *{-round(gain.difference)}* fewer customers."
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+@pytest.mark.usefixtures("runs", "with_reuse")
+def test_written_lesson_simulates_no_npv_and_a_later_run_does(monkeypatch: pytest.MonkeyPatch) -> None:
+    horizons, warm_up_market = [], tasks.warm_up_market
+
+    def record_horizon(baseline: Any, *rest: Any) -> Any:
+        horizons.append(baseline.market.months)
+        return warm_up_market(baseline, *rest)
+
+    monkeypatch.setattr(tasks, "warm_up_market", record_horizon)
+    lesson = in_market(market=MARKET | {"programmes": {"Call": {"churn_factor": 0.9}}})
+    (year,) = project_years([replace(lesson, year=lesson.year.overridden(1))])
+    assert horizons == [2]
+    today, _ = run(lesson.year, replications=1, jobs=1, steps=False).options
+    assert horizons == [2, 2, 36]
+    assert year.means["lost"] == round(today.metrics["lost"].mean, 1)
 
 
 @pytest.mark.slow

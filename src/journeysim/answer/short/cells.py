@@ -84,7 +84,7 @@ class AnswerRow:
 
 def format_row(ranking: Ranking, row: Row) -> AnswerRow:
     """Return a row with its label and the text of its cells."""
-    cells = {option: _format_cell(row, option) for option in row.levels}
+    cells = {option: format_cell(row, option) for option in row.levels}
     is_change = row.key.metric in _CHANGES
     if is_change:
         cells[ranking.card.baseline.name] = Cell()
@@ -188,7 +188,8 @@ def format_figure(row: Row, level: float) -> str:
     return f"{level:z,.{row.decimals}f}" + "%" * (row.figure.unit == "share")
 
 
-def _format_cell(row: Row, option: str) -> Cell:
+def format_cell(row: Row, option: str) -> Cell:
+    """Return an option's figure in a row, as the answer writes and judges it."""
     level = row.levels[option]
     if option in row.rising:
         return Cell(_("rising"))

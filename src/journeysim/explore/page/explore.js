@@ -184,7 +184,8 @@ function renderAnswer() {
     node.className = tone ?? "";
   });
   const isFinal = isSnapshotCurrent() && snapshot.final;
-  $("h1").ariaBusy = !isFinal && !problem; // screen readers skip the preliminary answers
+  const isYearFinal = isSnapshotCurrent() && snapshot.replications_done === snapshot.replications;
+  $("h1").ariaBusy = !isYearFinal && !problem; // screen readers skip the preliminary answers
   shrinkToFit($("h1"), $("#headline"));
   shrinkToFit($("#details"));
 
@@ -193,6 +194,7 @@ function renderAnswer() {
   setText(label, problem ? translate("Not finished") : status.text);
   Object.assign(bar, { hidden: status.progress === null, value: status.progress ?? 1, ariaLabel: label.textContent });
   document.body.classList.toggle("preliminary", !isFinal);
+  document.body.classList.toggle("approximate", !isYearFinal);
 
   const { text, share } = writeCauses(snapshot ?? { model: state.model });
   setSentence($("#explanation"), text);
