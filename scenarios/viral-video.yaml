@@ -17,7 +17,7 @@ target_wait: 10 min
 market:
   customers: 12000                # of about 34,000 people in the town
   months: 36
-  churn_per_year: 0.08
+  churn_per_year: {regular: 0.08, vip: 0.08}
   word_of_mouth:
     reviews: {rating: 4.1, count: 150}
   events:
