@@ -1,6 +1,6 @@
 """The cost and gain of the cache, and a quick check of the speed goals: ``python -m bench.goals``.
 
-The check times only the main example and the commands with a stricter limit, and saves nothing.
+The check times only the main example and the commands with their own limit, and saves nothing.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ from unittest import mock
 
 
 def skip_long_horizon():
-    """Skip the 36 months that events and programmes simulate for their NPV alone."""
+    """Skip the 36 months that all but plain changes simulate for their NPV alone."""
     return mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False)
 
 

@@ -9,6 +9,8 @@ import journeysim
 from journeysim import report
 from journeysim.answer import collect_assumptions, describe_basis, summarise_basis
 
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
+
 RATIO = "behaviour.churn.hazard_ratio_per_minute"
 
 

@@ -1,0 +1,77 @@
+"""The answer says which NPVs are extrapolated, and when they rest on a mean over branches."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest import mock
+
+import pytest
+from tests.support.market.money_laws import measure_npv_gain, run_bank
+
+from journeysim.answer.decision import npv_basis
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.short.answer import build_short_answer
+from journeysim.scenario.custom_code import set_process_names
+
+pytestmark = pytest.mark.slow
+
+MONDAYS = {"hours": {"mon": "09:00-13:00"}}
+MARKET = {"customers": 200, "months": 3, "warm_up_months": 1}
+RISE = {"margin_per_year": 330}
+TWINS = {"Plain": RISE, "Dated": {"set": RISE, "period": {"from": "2027-01-01"}}}
+
+
+@pytest.fixture(scope="module")
+def twins():
+    return run_bank(TWINS, MONDAYS, MARKET)
+
+
+def read(run):
+    return " ".join(str(run).split())
+
+
+def list_simulated(run):
+    return [
+        name for each in npv_basis.find_long_horizon(get_scorecard(run)) for name in each.facts["options"]
+    ]
+
+
+def pretend_older():
+    return mock.patch.object(npv_basis, "_is_older", return_value=True)
+
+
+def test_a_close_choice_between_two_methods_gets_advice_that_settles_it(twins):
+    assert "Confirm this close choice by simulating 36 months" in read(twins)
+    assert any("--months 36" in note for note in build_short_answer(twins, reader="terminal").notes)
+    full = run_bank(TWINS, MONDAYS, MARKET | {"months": 36})
+    assert "close choice" not in read(full)
+    assert measure_npv_gain(full, "Plain") == pytest.approx(measure_npv_gain(full, "Dated"))
+
+
+@pytest.mark.usefixtures("once_without_long_horizon")
+def test_neither_a_distant_option_nor_one_of_the_same_method_gets_the_advice():
+    options = TWINS | {"Dated": TWINS["Dated"] | {"cost_once": 50_000}, "Alike": {"margin_per_year": 329}}
+    assert "close choice" not in read(run_bank(options, MONDAYS, MARKET))
+
+
+def test_an_older_run_is_described_by_the_rule_of_its_time(twins):
+    assert list_simulated(twins) == ["Dated"]
+    with pretend_older():
+        assert list_simulated(twins) == []
+
+
+@pytest.mark.parametrize("names", [{"Plain": ["manager"]}, ["manager"]])
+def test_processes_are_known_by_their_names(twins, names):
+    run = replace(twins, scenario=set_process_names(twins.scenario, names))
+    assert list_simulated(run) == ["Plain", "Dated"]
+
+
+def test_only_unequal_branches_are_said_to_use_a_mean():
+    market = {"months": 2, "warm_up_months": 1, "branches": {name: {"customers": 200} for name in "AB"}}
+    equal, unequal = (
+        run_bank({"Rise": rise}, MONDAYS, market) for rise in (RISE, {"branches.B.margin_per_year": 330})
+    )
+    assert "cannot tell whose customers are worth more" in read(unequal)
+    assert "worth more" not in read(equal)
+    with pretend_older():
+        assert not [*npv_basis.find_unequal_branches(get_scorecard(unequal))]
