@@ -139,6 +139,7 @@ SHARE_REPAIRED = {
     "before a failed offer": (1, fix_with(DESK | {"next": "offer"}, offer=APP | COURTESY | SHAKY)),
     "by a courtesy": (0, fix_with(DESK | COURTESY)),
     "by a message": (0, fix_with(TEXT | {"service_time": "1 min"})),
+    "by walking away": (0, fix_with({"service_time": "30 s"})),
     "by the way out": (0, fix_with({"service_time": "1 min"}) | {THEN: "x"}),
 }
 
@@ -160,6 +161,7 @@ def test_a_failure_is_repaired(name):
 HARMLESS = {
     "a lost message": {THEN: "x"} | add(x=TEXT | SHAKY),
     "a lost message the next day": {THEN: later("x")} | add(x=TEXT | SHAKY),
+    "a lost receipt": {THEN: "x"} | add(x={"service_time": "20 s"} | SHAKY),
     "a short retry": {THEN: "x"} | add(x=APP | SHAKY | {"service_time": "10 s", "if_failed": "x"}),
     "an unanswered status enquiry": OUTCOMES
     | {"staff.agents": {"count": 1}, THEN: later("x", 5, status_enquiries={"to": "ask", "per_week": [1]})}

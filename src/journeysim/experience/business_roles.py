@@ -39,7 +39,8 @@ def assign_roles(
     back = {name for name, point in points.items() if point.lane == "back"}
     unserved = points.keys() - served - back
     courtesies = {name for name, point in points.items() if point.kano == "attractive"}
-    messages = {n for n in unserved if substance[n] < 1 or points[n].channel.lower() in _MESSAGE_CHANNELS}
+    length = {name: substance[name] * BRIEF_MIN / REPAIR_MIN for name in names}
+    messages = {n for n in unserved if length[n] < 1 or points[n].channel.lower() in _MESSAGE_CHANNELS}
     asides = courtesies | messages
     fixes = _find_fixes(journey, asides, unserved)
     real_work = {name for name in find_real_work(journey) if substance[name] >= 1}
@@ -48,7 +49,6 @@ def assign_roles(
     def flag(members: Collection[str]) -> BoolArray:
         return np.array([name in members for name in names], dtype=np.bool_)
 
-    length = np.array([substance[name] for name in names]) * BRIEF_MIN / REPAIR_MIN
     files = [name for name, point in points.items() if point.without_customer]
     has_deadline = any(need.deadline for need in journey.needs.values())
     return BusinessRoles(
@@ -57,7 +57,7 @@ def assign_roles(
         is_needed=flag(_find_needed(journey, asides, served | back)),
         is_fix=flag(fixes),
         is_repeated=flag(repeated - asides),
-        repair_share=np.maximum(length, flag(real_work)) * flag(served - back - asides),
+        repair_share=np.maximum([*length.values()], flag(real_work)) * flag(served - back - asides),
         has_eventful_waits=has_deadline or any(name in fixes or points[name].failure_rate for name in files),
     )
 
