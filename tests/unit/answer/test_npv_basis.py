@@ -75,3 +75,10 @@ def test_only_unequal_branches_are_said_to_use_a_mean():
     assert "worth more" not in read(equal)
     with pretend_older():
         assert not [*npv_basis.find_unequal_branches(get_scorecard(unequal))]
+
+
+@pytest.mark.usefixtures("once_without_long_horizon")
+@pytest.mark.parametrize(("months", "is_close"), [(3, True), (12, False)])
+def test_less_than_a_year_makes_a_wider_gap_close(months, is_close):
+    options = TWINS | {"Dated": TWINS["Dated"] | {"cost_once": 9000}, "Plain": {"set": RISE, "cost_once": 1}}
+    assert ("close choice" in read(run_bank(options, MONDAYS, MARKET | {"months": months}))) == is_close

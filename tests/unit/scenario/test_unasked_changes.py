@@ -174,3 +174,19 @@ def test_answer_leads_with_the_side_effect_of_the_option_that_it_recommends():
     assert describe_verdict(run).endswith("with a side effect")
     with use_language("zh"):
         assert "的波动" in build_short_answer(run).notes[0]
+
+
+def test_changed_bookings_count_only_the_slots_that_are_taken():
+    journey = {
+        "journey": "Advice",
+        "hours": {"mon-fri": "09:00-17:00"},
+        "arrivals": {"per_hour": 1, "appointments": {"every": "30 min", "taken": 0.5}},
+        "staff": {"advisers": 4},
+        "touchpoints": {"advice": {"served_by": "advisers", "service_time": "10 min"}},
+    }
+    # Each adviser offers 16 slots, so three still have room for today's 32 bookings.
+    assert not journeysim.what_if(
+        journey, {"Today": {}, "Three": {"staff.advisers.count": 3}}
+    ).unasked_changes
+    (change,) = journeysim.what_if(journey, {"Today": {}, "One": {"staff.advisers.count": 1}}).unasked_changes
+    assert change.effect == "changes the bookings from 32 to 16 a day"
