@@ -111,6 +111,7 @@ class MetricEntry:
     better: str = ""
     synonyms: Sequence[str] = ()
     target_of: Sequence[str] = ()
+    is_signed: bool = False
     usual: float | None = None
     decimals: int = 2
     answer_decimals: int = 3
