@@ -2,7 +2,7 @@
 
 Random numbers are counter-based, so a replay is exact unless the model, the inputs or the custom rules have
 changed. A run of an earlier version cannot be reproduced, so its tables come with a warning instead. A new
-question about such a run is refused, because its answer would stand beside the stored results.
+question about it is refused if the events differ, because its answer would stand beside the stored results.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.metrics import Metric
 from journeysim.errors import InputError, InputWarning, format_command
 from journeysim.language import _, gettext_noop, lazy_format
+from journeysim.metric_table import FIGURES
 from journeysim.running.outcome import RunData, get_run_header
 from journeysim.running.store import RunFolder
 from journeysim.running.tasks import (
@@ -25,10 +26,16 @@ from journeysim.running.tasks import (
     SerialisedTasks,
     deserialise_task,
 )
+from journeysim.scenario.measures import MEASURES
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE, RESULTS
 
 _RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9
 """Processors differ in the last bits of exp and log."""
+_OF_RECORDS = (
+    *(name for name, figure in FIGURES.items() if figure.about == "visits" and not figure.is_money),
+    *(measure.like for measure in MEASURES.values()),
+)
+"""The metrics of the events in the records. An earlier version may have priced them differently."""
 
 NEW_TABLE_WARNING = gettext_noop(
     "an earlier version saved this run, so this table comes wholly from a new simulation and may differ from "
@@ -119,6 +126,8 @@ def reproduces(run: RunData, replayed: pl.DataFrame) -> bool:
     """Return whether the metrics of some replayed replications are those that the run has stored."""
     replayed, numbers = replayed.with_columns(pl.col("value").fill_nan(None)), replayed["replication"]
     saved = run.metrics.filter(pl.col("replication").is_between(numbers.min(), numbers.max()))
+    if is_of_earlier_version(run):
+        saved = saved.filter(pl.col("metric").is_in(_OF_RECORDS))
     # The run may be the adjusted copy that `Run.on_equal_terms` returns.
     return _agree(saved, replayed) or _agree(
         saved, make_metrics_comparable(replayed.filter(pl.col("month") >= 0), run.scenario)

@@ -79,12 +79,12 @@ def _find_price_rises(card: Scorecard, option: OptionResult) -> list[Finding]:
 
 
 def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
-    results = card.get_unadjusted_result(option), card.get_unadjusted_result(card.baseline)
-    change = results[0].versus_baseline.get(_TURNED_AWAY)
+    change = option.versus_baseline.get(_TURNED_AWAY)
     if change is None or not card.is_clear(change):
         return []
     after, before = (
-        each.metrics[_TURNED_AWAY].mean * each.metrics["visits_per_day"].mean for each in results
+        each.metrics[_TURNED_AWAY].mean * each.metrics["visits_per_day"].mean
+        for each in (option, card.baseline)
     )
     more = round((after - before) * card.days_per_period)
     return [Finding.of("turned_away_rise", n=Count(more))] if more > 0 else []

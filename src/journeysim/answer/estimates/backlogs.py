@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
     BACKLOG_GROWTH,
+    DAYS_TO_CLOSE,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
 )
@@ -18,7 +19,7 @@ from journeysim.branch.model.funnel import format_exit_name
 from journeysim.journey.checks.workload import find_overloads as find_planned_overloads
 from journeysim.journey.schema.model import Journey
 
-DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION, "turnaround_days_mean")
+DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_CLOSE, DAYS_TO_RESOLUTION, "turnaround_days_mean")
 _MIN_GROWTH = 0.02
 """A backlog is level if it changes by less than this fraction of the files done (assumption)."""
 _BUSY, _SATURATED = 0.85, 0.99

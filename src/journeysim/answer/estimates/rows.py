@@ -12,6 +12,7 @@ from journeysim.answer.estimates.comparison import (
     BY_WORD_OF_MOUTH,
     CLOSED_IN_TIME,
     CUSTOMERS,
+    DAYS_TO_CLOSE,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
     SATISFIED_CASES,
@@ -27,12 +28,17 @@ from journeysim.answer.estimates.effects import MEAN_WAIT, P90_WAIT
 from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_differences
 from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import MIN_FREED_SHARE, STAFF_MINUTES, Workload
 from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.effects import find_option_effect
 from journeysim.statistics import Samples, paired_difference
 
+LAST_VISIT = "last visit"
+"""The `Row.base` of days that leave out the wait before a withdrawal."""
 _ZERO_IF_ABSENT = ("callback_fraction", "queue_callback_fraction", BACKLOG, VOLUME)
+MIN_WHOLE_AMOUNT = 20
+"""Smaller amounts of money are shown with two decimals."""
 _UNKNOWN_REACH = 0.25
 _MIN_DAYS = 0.05
 """Cases that are shorter than this are single visits, whose duration in days says nothing."""
@@ -62,6 +68,30 @@ class Row:
         largest = max((abs(self.get_change(each)) for each in self.clear), default=0.0)
         return self.figure.choose_decimals(self.levels.values(), largest) + self.extra_decimals
 
+    @property
+    def is_daily(self) -> bool:
+        """Whether the figure is an amount per open day."""
+        return self.figure.name.endswith(("_per_day", "calls", "cases"))
+
+    @property
+    def is_amount(self) -> bool:
+        """Whether the figure is a number of things or their value, of which the largest part leads."""
+        is_count = self.figure.unit == "count" or self.key.metric == BACKLOG
+        return is_count or self.is_daily or self.figure.is_total
+
+    @property
+    def is_lowest_first(self) -> bool:
+        """Whether the lowest of several parts leads, as the worst."""
+        return self.figure.sign > 0 and not self.is_amount
+
+    def round_level(self, level: float) -> float:
+        """Return a level as it is shown."""
+        if not self.figure.is_money:
+            return round(level, self.decimals)
+        if abs(level) < MIN_WHOLE_AMOUNT:
+            return round(level, 2)
+        return Spread(level, level, level).round_to_precision().mean
+
     def get_change(self, option: str) -> float:
         """Return the difference from the reference, or 0 if either level is missing."""
         change = self.levels[option] - self.reference
@@ -69,7 +99,7 @@ class Row:
 
     def is_visible(self, option: str) -> bool:
         """Return whether the rounded level differs from the rounded reference."""
-        return abs(round(self.levels[option], self.decimals) - round(self.reference, self.decimals)) > 0
+        return abs(self.round_level(self.levels[option]) - self.round_level(self.reference)) > 0
 
     def is_changed(self, option: str) -> bool:
         """Return whether a change is real and visible, so that a sentence may quote it."""
@@ -127,7 +157,8 @@ def _is_wanted(card: Scorecard, key: MetricKey) -> bool:
     if get_scope(key) not in FIGURES[key.metric].scopes:
         return False
     superseded = (
-        key.metric == DAYS_TO_RESOLUTION and card.has_outcomes,
+        key.metric == card.closing_metric and card.has_outcomes,
+        key.metric in (DAYS_TO_RESOLUTION, DAYS_TO_CLOSE) and key.metric != card.closing_metric,
         key.metric in (SATISFIED_VISITS, SATISFIED_CASES) and key.metric != card.satisfaction_metric,
         key.metric == BACKLOG and key.name in card.unstaffed_work,
         key.metric == (WON_BY_WORD_OF_MOUTH if card.others else BY_WORD_OF_MOUTH),
@@ -180,6 +211,8 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
             run = card.run
         elif key.scope not in ("touchpoint", "half_hour", "need"):
             base = "visits"
+    if key.metric == DAYS_TO_RESOLUTION and _has_dated_withdrawals(card):
+        base = LAST_VISIT
     read = {option.name: read_figure(card, option.name, key, run) for option in card.options}
     levels = _complete_levels(card, key, {name: level for name, (level, _samples) in read.items()})
     samples = {name: each for name, (_level, each) in read.items()}
@@ -202,6 +235,12 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
         if is_asked and key.metric != card.satisfaction_metric
         else replace(row, mixed=frozenset(is_mixed))
     )
+
+
+def _has_dated_withdrawals(card: Scorecard) -> bool:
+    """Return whether customers can withdraw from a wait whose end has a date."""
+    points = (point for each in card.definitions.values() for point in each.journey.touchpoints.values())
+    return any(rule.after is not None and rule.patience is not None for each in points for rule in each.next)
 
 
 def _complete_levels(card: Scorecard, key: MetricKey, levels: dict[str, float]) -> dict[str, float]:
