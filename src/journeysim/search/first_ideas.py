@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from journeysim.answer.estimates.comparison import SERVICE_LEVEL
+from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.finished_run import open_run, run_scenario
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
@@ -122,16 +123,26 @@ def _suggest_for_waits(run: Run, journey: Journey) -> Iterator[_Idea]:
     group = _find_busiest_group(run, journey)
     if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
         return
-    hour, span = _find_worst_span(late, 60), _find_worst_span(late, _EXTRA_SHIFT_MIN)
+    span = _find_worst_span(late, _EXTRA_SHIFT_MIN)
     shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
     title = _("One more of the {group} from {start} to {end}").format(
         group=group.replace("_", " "), start=format_time(span[0]), end=format_end_time(span[1])
     )
-    worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.").format(
+    extra_shift = {title: {join_path("staff", group, "shifts", _("extra help")): shift}}
+    yield _Idea(_describe_long_waits(run, late), extra_shift | _hire(journey, group))
+
+
+def _describe_long_waits(run: Run, late: Mapping[int, float]) -> str:
+    """Say how many customers wait too long in the worst hour or, if there is none, in the whole day."""
+    card = rank_rows(run).card
+    if not any(
+        has_worst_hour(card, metric, run.baseline.name) for metric in (SERVICE_LEVEL, "visits_per_day")
+    ):
+        text = _("No hour is clearly the worst: {n} customers a day wait too long in all.")
+        return text.format(n=f"{sum(late.values()):.0f}")
+    hour = _find_worst_span(late, 60)
+    return _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.").format(
         start=format_time(hour[0]), end=format_end_time(hour[1]), n=f"{_sum_late_customers(late, hour):.0f}"
-    )
-    yield _Idea(
-        worst, {title: {join_path("staff", group, "shifts", _("extra help")): shift}} | _hire(journey, group)
     )
 
 

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
+from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT
 from journeysim.answer.estimates.comparison import (
     BY_WORD_OF_MOUTH,
     CLOSED_IN_TIME,
     SUCCESSES_IN_TIME,
 )
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.estimates.rows import Row, read_row
+from journeysim.answer.estimates.rows import LAST_VISIT, MIN_WHOLE_AMOUNT, Row, read_row
 from journeysim.answer.metric_columns import format_currency, format_part_name, format_scoped_name
 from journeysim.answer.remarks import format_days_phrase
-from journeysim.answer.short.accounts import round_amount
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import (
     UNCERTAIN_MARK,
@@ -36,7 +36,8 @@ from journeysim.utils.units import WEEKDAYS
 
 _CHANGES = (BY_WORD_OF_MOUTH, "retained_by_word_of_mouth", NPV_BY_WORD_OF_MOUTH, *NPV_PARTS)
 """The metrics that are differences from the baseline."""
-_MIN_WHOLE_AMOUNT = 20
+FIRST_TO_GO = 1000
+"""The `AnswerRow.spare` of the lesser parts of a breakdown, which is above that of any other row."""
 _NEARLY_ALL = 0.99
 _DAY_NAMES = ("Mondays", "Tuesdays", "Wednesdays", "Thursdays", "Fridays", "Saturdays", "Sundays")
 _PLACES = {
@@ -71,6 +72,17 @@ class AnswerRow:
     figure: str = ""  # the figure that the key's metric is `shown_as`, if any
     spare: int = 0  # in an answer that is too long, the rows with the highest number go; never those with 0
     is_asked: bool = False
+    shares: Mapping[str, float] = field(default_factory=dict)  # by option, if it is a part of an amount
+    rest: AnswerRow | None = None  # after a breakdown's last part, the sum of those that can be spared
+
+    def format_with_share(self, option: str) -> str:
+        """Return the text of an option's cell with any share of the total, such as "43 (15%)"."""
+        cell, share = self.cells[option], self.shares.get(option, 0.0)
+        if not (share > 0 and round(cell.value, self.decimals) > 0):
+            return cell.text
+        figure, mark, _end = cell.text.partition(UNCERTAIN_MARK)
+        percent = f"{share:.0%}" if round(100 * share) else "<1%"
+        return f"{figure} ({percent}){mark}"
 
     def to_document(self) -> dict[str, Any]:
         """Return the row as JSON-compatible data."""
@@ -131,6 +143,10 @@ def _get_template(figure: MetricEntry, *, as_subject: bool) -> str:
 def _name_base(ranking: Ranking, row: Row) -> str:
     """Return a template that adds to a place whom a figure covers, if not everybody there queues."""
     card, key = ranking.card, row.key._replace(metric="queued_fraction")
+    if row.base == LAST_VISIT:
+        return _("{place} (to the last visit)")
+    if row.base == LAST_ATTEMPT:
+        return _("{place} (at the last attempt)")
     if row.base == "visits" and row.figure.base == "queue":
         return _("{place} (all visits)") if ranking.options else "{place}"
     if (
@@ -179,10 +195,10 @@ def format_place(key: MetricKey) -> str:
 
 def format_figure(row: Row, level: float) -> str:
     """Format a level as the row's cells show it."""
-    if row.figure.is_money and abs(level) < _MIN_WHOLE_AMOUNT:
+    if row.figure.is_money and abs(level) < MIN_WHOLE_AMOUNT:
         return f"{level:z.2f}"
     if row.figure.is_money:
-        return format_amount(round_amount(level), is_signed=level < 0 or row.key.metric in _CHANGES)
+        return format_amount(row.round_level(level), is_signed=level < 0 or row.key.metric in _CHANGES)
     if row.key.metric in _CHANGES or round(level, row.decimals) < 0:
         return format_signed(level, row.decimals)
     return f"{level:z,.{row.decimals}f}" + "%" * (row.figure.unit == "share")

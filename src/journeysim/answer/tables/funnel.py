@@ -175,7 +175,7 @@ def _list_exit_causes(run: ComparedRun) -> Iterator[tuple[str, str, FunnelRowKin
     for name, kind in kinds.items():
         label = {"success": _("success: {name}"), "loss": _("lost: {name}"), None: _("ended: {name}")}[kind]
         yield name, label.format(name=name), kind or "unnamed"
-    yield "other", _("ended without a named outcome"), "unnamed"
+    yield "other", _("served, with no named outcome"), "unnamed"
     yield withdrawn, _(_BUILT_IN_LOSSES[withdrawn]), "loss"
 
 

@@ -18,6 +18,7 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.effects import EffectSize, MetricEffect, compare_options
 from journeysim.answer.estimates.gain_sources import KEPT, split_customers
+from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.remarks import format_days_phrase
@@ -72,7 +73,7 @@ def _build_waits(context: ChainContext) -> ChainPart | None:
     For multi-visit cases, the section shows how long the cases take. For single visits, it shows who misses
     the target wait.
     """
-    metric = DAYS_TO_SUCCESS if context.card.has_outcomes else DAYS_TO_RESOLUTION
+    metric = DAYS_TO_SUCCESS if context.card.has_outcomes else context.card.closing_metric
     if get_mean(context.baseline, metric) >= _MIN_CASE_DAYS:
         return _build_case_durations(context, metric)
     if math.isnan(get_mean(context.baseline, SERVICE_LEVEL)):
@@ -96,8 +97,10 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     finding, title = (
         (_("A successful case takes {days} days on average"), _("Days from the first contact to success"))
         if metric == DAYS_TO_SUCCESS
-        else (_("A case takes {days} days on average"), _("Days from the first contact to the last"))
+        else (_("A case takes {days} days on average"), _("Days from the first contact to the end"))
     )
+    if metric == DAYS_TO_RESOLUTION:
+        title = _("Days from the first contact to the last")
     finding, clause = finding.format(days=bars[0].text), ""
     if context.baseline.name in rising:
         finding = _("A case takes ever longer, because a team is overloaded")
@@ -135,14 +138,22 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         return sum(gaps) if gaps else math.nan
 
     selection, clause = context.select(measure_gap), ""
-    peaks = {name: max(shares, key=shares.__getitem__) for name, shares in late.items() if shares}
+    peaks = {
+        name: max(shares, key=shares.__getitem__)
+        for name, shares in late.items()
+        if shares and has_worst_hour(card, SERVICE_LEVEL, name)
+    }
     starts = {name: peak - HALF_HOUR_MIN // 2 for name, peak in peaks.items()}
-    labels = {context.baseline.name: f"{max(today.values()):.0f}%"}
-    if (named := selection.named) is not None:
+    start = starts.get(context.baseline.name)
+    labels = {} if start is None else {context.baseline.name: f"{max(today.values()):.0f}%"}
+    if (named := selection.named) is not None and named.name in starts:
         worst = f"{max(late[named.name].values()):.0f}%"
-        clause = _describe_own_peak(card, named, starts[named.name], starts[context.baseline.name], worst)
+        clause = _describe_own_peak(card, named, starts[named.name], start, worst)
         labels[named.name] = worst if clause else ""
-        clause = clause or _describe_shortfall_change(card, named, SERVICE_LEVEL)
+    elif named is not None and start is not None and not _describe_day_change(card, named):
+        text = _("with “{option}”, no half hour is clearly the worst ({share} over the whole day)")
+        clause = text.format(option=named.name, share=_format_shortfall(card, named, SERVICE_LEVEL))
+    clause = clause or _describe_shortfall_change(card, named, SERVICE_LEVEL)
     series = context.build_series(
         selection, lambda option: late[option.name], lambda option: labels.get(option.name, "")
     )
@@ -156,19 +167,23 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         marks_peaks=True,
         step=HALF_HOUR_MIN,
     )
-    finding = _(
-        "In the worst half hour, from {time}, {peak} of customers are not served within {target} ({share} "
-        "over the whole day)"
-    ).format(
-        time=format_time(starts[context.baseline.name]),
-        peak=series[0].label,
-        share=_format_shortfall(card, context.baseline, SERVICE_LEVEL),
-        target=format_target(card),
-    )
+    finding = _describe_peak(card, start, series[0].label)
     sentence = compose_sentence(finding, clause)
     return ChainPart(
         "waits", _("The waits"), sentence, (chart,), series, note=_add_base(card, selection.note)
     )
+
+
+def _describe_peak(card: Scorecard, start: int | None, late: str) -> str:
+    """Describe the baseline's day and any worst half hour, in which the share ``late`` miss the target."""
+    share, target = _format_shortfall(card, card.baseline, SERVICE_LEVEL), format_target(card)
+    if start is None:
+        text = _("No half hour is clearly the worst, and {share} of customers are not served within {target}")
+        return text.format(share=share, target=target)
+    return _(
+        "In the worst half hour, from {time}, {peak} of customers are not served within {target} ({share} "
+        "over the whole day)"
+    ).format(time=format_time(start), peak=late, share=share, target=target)
 
 
 def _list_queueing(card: Scorecard) -> Sequence[OptionResult]:
@@ -193,12 +208,14 @@ def _add_base(card: Scorecard, note: str) -> str:
     return join_sentences([*filter(None, [note]), *explain_bases(card.run.scenario, [SERVICE_LEVEL], scope)])
 
 
-def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_start: int, late: str) -> str:
+def _describe_own_peak(
+    card: Scorecard, option: OptionResult, start: int, today_start: int | None, late: str
+) -> str:
     """Describe an option's own worst half hour, in which the share ``late`` miss the target.
 
     The result is empty if the option makes no difference, or if it changes only some days.
     """
-    names = (card.run.half_hours[each] for each in (start, today_start))
+    names = (card.run.half_hours[each] for each in (start, today_start) if each is not None)
     effects = [_get_share(card, option, SERVICE_LEVEL, "half_hour", name) for name in names]
     effects.append(_get_share(card, option, SERVICE_LEVEL))
     if all(effect.size is EffectSize.SAME for effect in effects) or _describe_day_change(card, option):

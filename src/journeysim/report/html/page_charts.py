@@ -113,7 +113,9 @@ def lay_out_lines(
         alt=_("{subject}: {text}").format(
             subject=title if marks_peaks else f"{title} ({ticks.get(max(positions), x_title)})",
             text=_("; ").join(f"{line.name} {line.label}" for line in marked),
-        ),
+        )
+        if marked
+        else title,
         paths=tuple((line.style, trace(line)) for line in series),
         levels=tuple(Tick(y(level), format_level(level).replace("-", "−") + unit) for level in levels),
         ticks=tuple(Tick(x(at), text, bool(rank % every)) for rank, (at, text) in enumerate(ticks.items())),

@@ -10,13 +10,13 @@ import polars as pl
 from journeysim.answer.estimates.comparison import (
     BAD_STORIES,
     CUSTOMERS,
-    DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
     GOOD_STORIES,
     RETENTION,
 )
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.gain_sources import KEPT, WON, CustomerGain, split_customers
+from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row, read_row
 from journeysim.answer.renewal import renew_run
@@ -192,11 +192,13 @@ def _choose_times(ranking: Ranking, names: tuple[str, str]) -> list[Row]:
         return float(np.nan_to_num([row.levels[name] for name in names]).max())
 
     card = ranking.card
-    days = [row for row in ranking.get_overall(DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION) if find_longest(row) >= 1]
+    days = [row for row in ranking.get_overall(DAYS_TO_SUCCESS, ranking.card.closing_metric) if find_longest(row) >= 1]
     wait = read_row(card, MetricKey("all", "", MEAN_WAIT))
     if days:
         # A change that only shortens the queues must still show on the sign.
         return [days[0], wait] if wait.is_changed(names[1]) else days[:1]
+    if not any(has_worst_hour(card, MEAN_WAIT, name) for name in names):
+        return [wait]
     half_hours = (
         key for key in card.baseline.estimates if (key.scope, key.metric) == ("half_hour", MEAN_WAIT)
     )

@@ -35,7 +35,7 @@ _BUILT_IN_ENDINGS: dict[str, ExitKey] = {
     format_unserved_cause("closed"): ("lost", gettext_noop("turned away")),
     format_unserved_cause("in_progress"): ("lost", gettext_noop("unfinished")),
     format_unserved_cause("failed"): ("lost", gettext_noop("fail")),
-    OTHER: ("lost", gettext_noop("end otherwise")),
+    OTHER: ("lost", gettext_noop("served")),
 }
 _MIN_SHOWN_EXIT = 0.005
 

@@ -1,0 +1,88 @@
+"""How the parts of an amount relate to their total: their shares, their sum, and the days that they count."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from journeysim.answer.estimates.rows import Row, get_scope
+from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.short.replies import Reply, find_clear_options
+from journeysim.answer.wording.figures import quote_name
+from journeysim.language import _
+from journeysim.market.customers.state import OURS
+from journeysim.market.settings import Timeline
+
+_PERIODS = ("day", "changed_days", "month")
+
+
+def are_summable(reply: Reply) -> bool:
+    """Return whether the parts are amounts that can be added, unlike the daily averages of several months."""
+    if len(reply.rows) < 2:
+        return False
+    first = reply.rows[0]
+    return first.is_amount and (first.figure.is_total or get_scope(first.key) not in _PERIODS)
+
+
+def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
+    """Return, by option, the amount of which the parts are shares, or nothing if there is none."""
+    if not are_summable(reply) or any(level < 0 for row in reply.rows for level in row.levels.values()):
+        return {}
+    first, whole = reply.rows[0], reply.total
+    # The total does not cover a back office's files, the months after a year, or each branch's own days.
+    has_other_base = any(row.key.scope == "work" or row.key.month for row in reply.rows)
+    if (
+        not whole
+        or whole.key.metric != first.key.metric
+        or has_other_base
+        or _do_branch_days_differ(card, reply)
+    ):
+        whole = sum_parts(card, reply.rows)
+    return {option: level for option, level in whole.levels.items() if level > 0}
+
+
+def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:
+    """Return one row for several parts of an amount."""
+    first = parts[0]
+    levels = {name: float(np.nansum([row.levels[name] for row in parts])) for name in first.levels}
+    samples = {
+        name: each.with_values(np.nansum([row.samples[name].values for row in parts], axis=0))
+        for name, each in first.samples.items()
+    }
+    return replace(
+        first,
+        levels=levels,
+        reference=levels[card.baseline.name],
+        clear=find_clear_options(card, samples),
+        rising=frozenset(name for row in parts for name in row.rising),
+        samples=samples,
+    )
+
+
+def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
+    """Return a note if the parts of a daily amount are averages over other days than their total."""
+    if not (reply.total and reply.rows[0].is_daily):
+        return []
+    if are_summable(reply) and not _do_branch_days_differ(card, reply):
+        return []
+    if card.has_market or len({len(option.days) for option in card.definitions.values()}) == 1:
+        return [_("Each part is an average over its own open days, so the parts do not add up to the total.")]
+    text = _("Each part is an average over its own open days, but the total is per open day of {baseline}.")
+    return [text.format(baseline=quote_name(card.baseline.name))]
+
+
+def _do_branch_days_differ(card: Scorecard, reply: Reply) -> bool:
+    """Return whether the parts are daily amounts of branches that some option opens on different days."""
+    owners = {row.key.name.partition(": ")[0] for row in reply.rows if row.is_daily}
+    for market in filter(None, (option.market for option in card.definitions.values())):
+        timeline, branches = Timeline.of(market, 0), market.banks[OURS].branches
+        calendars = {
+            frozenset(day.date for month in range(market.months) for day in timeline.open_days(branch, month))
+            for branch in branches
+            if branch.name in owners
+        }
+        if len(calendars - {frozenset()}) > 1:
+            return True
+    return False
