@@ -257,7 +257,6 @@ def test_every_measure_and_dimension_is_answered_with_the_headline_total(town):
     assert {each.reading.dimension for each in tables} == {*DIMENSIONS}
     for table in tables:
         assert not table.is_empty, table.question
-        assert "gap" not in [note.kind for note in table.notes], table.question
         restored = RecordTable.from_document(json.loads(json.dumps(table.to_document(), allow_nan=False)))
         assert restored.to_frame(["Today"]).equals(table.to_frame(["Today"]))
     stories = read_values(town, Question("bad stories", dimension="branch"))

@@ -14,7 +14,7 @@ from journeysim.answer.records.estimation import Tally
 from journeysim.answer.records.reading import read_question
 from journeysim.answer.records.replaying import Records, replay_records
 from journeysim.answer.records.table import RecordTable
-from journeysim.answer.replay import locate_run
+from journeysim.answer.replay import is_of_earlier_version, locate_run
 from journeysim.errors import InputError
 from journeysim.running.execution import Execution
 from journeysim.scenario.measures import CURVE_QUESTIONS, RecordQuestion
@@ -94,5 +94,12 @@ def _compute_tables(
         for tally in tallies:
             tally.add(records)
 
-    replay_records(run, vars(run).get("_rules"), receive, execution)
+    if refusal := vars(run).get("_refused_replay"):
+        raise refusal
+    try:
+        replay_records(run, vars(run).get("_rules"), receive, execution)
+    except InputError as error:
+        if is_of_earlier_version(run):  # each part of an answer would otherwise try again
+            vars(run)["_refused_replay"] = error
+        raise
     return [tally.finish() for tally in tallies]

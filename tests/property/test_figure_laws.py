@@ -1,0 +1,106 @@
+"""The laws of figures, for every declared figure and group; `tests/support/figures/` states them.
+
+CI asks every question of a few scenarios. `JOURNEYSIM_FIGURE_SCENARIOS` names others, or is `all`, and
+`JOURNEYSIM_FIGURE_SEED` sets the seed.
+"""
+
+import os
+import random
+
+import pytest
+from tests.support.figures import laws
+from tests.support.figures.answers import ask, list_questions, list_record_questions
+from tests.support.figures.exemptions import is_exempt
+from tests.support.figures.scenarios import SCENARIOS
+from tests.support.shortcuts import shorten_settling
+
+import journeysim
+from journeysim.answer.estimates.scorecard import get_scorecard
+
+SEED = int(os.environ.get("JOURNEYSIM_FIGURE_SEED", "0"))
+CHOSEN = os.environ.get("JOURNEYSIM_FIGURE_SCENARIOS", "app states")
+SUSPECT, CONFIRMED = 0.01, 1e-4
+"""Thousands of pairs of groups are compared, so a difference must recur in a second, independent run. Noise
+passes both tests in fewer than one pair in a million."""
+
+
+@pytest.fixture(autouse=True)
+def _settle_quickly():
+    with shorten_settling():
+        yield
+
+
+def simulate(document, **changes):
+    return journeysim.run(document | changes, jobs=1, progress=None)
+
+
+def check_answers(answers, months):
+    """Yield a law, a question and its violations, for the laws that concern what a user is told."""
+    for (word, ending, option), answer in answers.items():
+        question = f"{word} {ending} [{answer.source}] {option}"
+        yield "possible", question, laws.check_possible(answer)
+        preposition, _, name = ending.partition(" ")
+        elsewhere, total = None, answer.total
+        if preposition == "by" and (plain := answers.get((word, "", option))):
+            elsewhere = plain.total
+            total = total or (plain.total if plain.figure.name == answer.figure.name else None)
+        elif preposition == "for" and (segments := answers.get((word, "by segment", option))):
+            elsewhere = segments.parts.get(name)
+        if preposition == "by" and total and answer.parts and not answer.has_other_total:
+            yield "parts", question, laws.check_parts(word, name, answer, total, months)
+        if elsewhere and answer.total:
+            yield "word", question, laws.check_word(word, answer.total, elsewhere)
+
+
+def check_records(run, tables):
+    """Yield the same for the tables of the records."""
+    for asked, table in tables.items():
+        for number, option in enumerate(run.keys()):
+            question = f"{asked.measure} by {asked.dimension or 'nothing'} [records] {option}"
+            yield "stored", question, laws.check_stored(get_scorecard(run), table, number)
+            visits = tables.get(asked._replace(measure="visits"))
+            if asked.measure == "cases" and visits and not table.meaning.is_by_case:
+                yield "word", question, laws.check_sizes(table, visits, number)
+
+
+def find_unequal_groups(name, answers, alike, significance):
+    """Return the word, ending and pair of groups wherever the baseline is not flat."""
+    return {
+        (word, ending, pair)
+        for (word, ending, option), answer in answers.items()
+        if option == "Today" and not is_exempt("flat", f"{name}: {word} {ending}")
+        if (pattern := alike.get(ending.removeprefix("by ")))
+        for pair in laws.list_unequal_groups(answer, pattern, significance)
+    }
+
+
+def check_flatness(name, document, answers, alike):
+    if suspects := find_unequal_groups(name, answers, alike, SUSPECT):
+        second = simulate(document, seed=SEED + 1, replications=12, options={"Today": {}})
+        again, _tables = ask(second, sorted({each[:2] for each in suspects}))
+        for word, ending, pair in sorted(suspects & find_unequal_groups(name, again, alike, CONFIRMED)):
+            yield "flat", f"{word} {ending}", [" is below ".join(pair)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SCENARIOS if CHOSEN == "all" else CHOSEN.split())
+def test_every_figure_obeys_the_laws(name, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    document, alike = SCENARIOS[name](random.Random(f"{name} {SEED}"))
+    document |= {"scenario": name, "seed": SEED, "options": {"Today": {}, **document.get("options", {})}}
+    run, segment = simulate(document), next(iter(document["journey"]["segments"]))
+    answers, tables = ask(run, list_questions(segment), list_record_questions())
+    assert len(answers) > 100, "refusing every question would obey the laws"
+    checks = (
+        *check_answers(answers, get_scorecard(run).months),
+        *check_records(run, tables),
+        *check_flatness(name, document, answers, alike),
+    )
+    violations = [
+        f"{law}: {question}: {figures}"
+        for law, question, found in checks
+        if not is_exempt(law, f"{name}: {question}")
+        for figures in found
+    ]
+    if violations:
+        pytest.fail("\n".join(violations), pytrace=False)
