@@ -44,6 +44,7 @@ def simulate(maps, engine):
 
 def describe_cases(batch):
     cases = vars(batch.followed) | {"away": describe_days(batch.followed.away)}
+    cases["withdrawals"] = repr(cases["withdrawals"])  # their paths hold arrays
     return {key: value.tolist() if isinstance(value, np.ndarray) else value for key, value in cases.items()}
 
 

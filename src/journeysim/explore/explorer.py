@@ -181,6 +181,7 @@ class Explorer:
                 segment.margin_per_year for each in today.branch_maps for segment in each.segments.values()
             ),
             "has_outcomes": has_outcomes(journey),
+            "closing_metric": "days_to_close_mean" if journey.outcomes else "days_to_resolution_mean",
             # The days are unknown if a team is overloaded, or if no case succeeds within the preview.
             "takes_days": cases is not None and (cases.days is None or cases.days >= 1),
             "model": baseline.model,

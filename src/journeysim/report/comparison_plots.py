@@ -9,7 +9,7 @@ from math import ceil, isfinite, nan
 import numpy as np
 from matplotlib.figure import Figure
 
-from journeysim.answer.estimates.comparison import CUSTOMERS, DAYS_TO_RESOLUTION, choose_satisfaction_metric
+from journeysim.answer.estimates.comparison import CUSTOMERS, choose_satisfaction_metric
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.variant_comparison import VariantComparison
@@ -121,11 +121,11 @@ def _choose_main_metrics(card: Scorecard) -> list[str]:
     """Return those metrics of waits, satisfaction and retention for which some option has a value."""
     links = [
         "wait_mean_min",
-        DAYS_TO_RESOLUTION,
+        card.closing_metric,
         choose_satisfaction_metric(card.options),
         "retained_fraction",
     ]
-    minimum = {DAYS_TO_RESOLUTION: 1}  # a single visit has no wait of days
+    minimum = {card.closing_metric: 1}  # a single visit has no wait of days
     return [
         metric
         for metric in links

@@ -84,6 +84,7 @@ def _to_key(words: str) -> str:
 def _mean(figures: list[str], *, is_of_calls: bool = False) -> Meaning:
     """Return the meaning of some stored figures, with the first that the records have too."""
     same = {measure.like: (name, "") for name, measure in reversed([*MEASURES.items()])} | {
+        "days_to_resolution_mean": ("days to close", ""),
         "good_visits_fraction": ("satisfaction", ""),
         "reneged_fraction": ("abandonment", ""),
         "visits_per_day": ("visits", ""),

@@ -27,8 +27,11 @@
 - {en: [service time, handling time, handle time, aht], zh: [办理时间, 办理时长], figures: [service_mean_min]}
 - en: [time, duration]
   zh: [用时, 时长, 耗时]
-  figures: [days_to_success_mean, days_to_resolution_mean, time_in_branch_mean_min, step_days, duration_mean_min, step_min]
-- {en: [days], zh: [天数], figures: [days_to_success_mean, days_to_resolution_mean, step_days]}
+  figures: [days_to_success_mean, days_to_close_mean, days_to_resolution_mean, time_in_branch_mean_min, step_days, duration_mean_min, step_min]
+- {en: [days], zh: [天数], figures: [days_to_success_mean, days_to_close_mean, days_to_resolution_mean, step_days]}
+- en: [days to close, days to close a case, time to close a case]
+  zh: [办结天数, 办结所需时间]
+  figures: [days_to_close_mean, days_to_resolution_mean]
 - {en: [backlog], zh: [积压], figures: [backlog_mean]}
 - {en: [failures, failure], zh: [办理失败, 失败], figures: [failed_fraction]}
 - {en: [contacts per case], zh: [联系次数], figures: [contacts_per_case]}

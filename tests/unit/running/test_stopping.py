@@ -272,7 +272,7 @@ def without_optional(names):
         "turnaround_days_mean", "closed_in_time_fraction", "status_enquiries_per_day",
         "status_enquiries_per_case", "hazard_ratio_per_minute", "survey_recommended_fraction",
         "survey_warned_fraction", "survey_new_customers_fraction", "harm_price_factor",
-        "successes_in_time_fraction", "follow_up_calls_per_year",
+        "successes_in_time_fraction", "follow_up_calls_per_year", "days_to_close_mean",
     }  # fmt: skip
     return tuple(name for name in names if name not in optional)
 
