@@ -23,7 +23,7 @@ def finished(tmp_path_factory):
 
 def count_per_day(finished, option, outcome):
     if outcome == "withdrawn":  # which can be after the run, or follow a visit in the warm-up
-        return finished.cases.filter(option=option, outcome=outcome).height / (2 * 15)
+        return finished.table("cases by outcome").filter(option=option, group=outcome)["value"].item()
     return finished.visits.filter(option=option, case_outcome=outcome).height / (2 * 15)
 
 
