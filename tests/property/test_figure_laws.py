@@ -104,3 +104,12 @@ def test_every_figure_obeys_the_laws(name, tmp_path, monkeypatch):
     ]
     if violations:
         pytest.fail("\n".join(violations), pytrace=False)
+
+
+@pytest.mark.slow
+def test_groups_that_really_differ_are_not_flat():
+    document, _alike = SCENARIOS["app"](random.Random(0))
+    document |= {"scenario": "app", "days": 10, "options": {"Today": {}}}
+    answers, _tables = ask(simulate(document, seed=0), [("visits", "by need")])
+    found = [text for *_, (text,) in check_flatness("app", document, answers, {"need": ".*"})]
+    assert found == ["errand a is below transfer", "errand b is below transfer"]
