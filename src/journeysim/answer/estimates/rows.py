@@ -30,8 +30,10 @@ from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_d
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import MIN_FREED_SHARE, STAFF_MINUTES, Workload
+from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.effects import find_option_effect
+from journeysim.scenario.scenario import list_journeys
 from journeysim.statistics import Samples, paired_difference
 
 LAST_VISIT = "last visit"
@@ -211,7 +213,7 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
             run = card.run
         elif key.scope not in ("touchpoint", "half_hour", "need"):
             base = "visits"
-    if key.metric == DAYS_TO_RESOLUTION and _has_dated_withdrawals(card):
+    if key.metric == DAYS_TO_RESOLUTION and any(map(has_dated_withdrawals, list_journeys(card.run.scenario))):
         base = LAST_VISIT
     read = {option.name: read_figure(card, option.name, key, run) for option in card.options}
     levels = _complete_levels(card, key, {name: level for name, (level, _samples) in read.items()})
@@ -235,12 +237,6 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
         if is_asked and key.metric != card.satisfaction_metric
         else replace(row, mixed=frozenset(is_mixed))
     )
-
-
-def _has_dated_withdrawals(card: Scorecard) -> bool:
-    """Return whether customers can withdraw from a wait whose end has a date."""
-    points = (point for each in card.definitions.values() for point in each.journey.touchpoints.values())
-    return any(rule.after is not None and rule.patience is not None for each in points for rule in each.next)
 
 
 def _complete_levels(card: Scorecard, key: MetricKey, levels: dict[str, float]) -> dict[str, float]:

@@ -7,13 +7,12 @@ from dataclasses import replace
 
 import numpy as np
 
+from journeysim.answer.estimates.comparable_metrics import find_open_dates
 from journeysim.answer.estimates.rows import Row, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.short.replies import Reply, find_clear_options
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
-from journeysim.market.customers.state import OURS
-from journeysim.market.settings import Timeline
 
 _PERIODS = ("day", "changed_days", "month")
 
@@ -77,12 +76,7 @@ def _do_branch_days_differ(card: Scorecard, reply: Reply) -> bool:
     """Return whether the parts are daily amounts of branches that some option opens on different days."""
     owners = {row.key.name.partition(": ")[0] for row in reply.rows if row.is_daily}
     for market in filter(None, (option.market for option in card.definitions.values())):
-        timeline, branches = Timeline.of(market, 0), market.banks[OURS].branches
-        calendars = {
-            frozenset(day.date for month in range(market.months) for day in timeline.open_days(branch, month))
-            for branch in branches
-            if branch.name in owners
-        }
+        calendars = {frozenset(dates) for name, dates in find_open_dates(market).items() if name in owners}
         if len(calendars - {frozenset()}) > 1:
             return True
     return False

@@ -192,7 +192,11 @@ def _choose_times(ranking: Ranking, names: tuple[str, str]) -> list[Row]:
         return float(np.nan_to_num([row.levels[name] for name in names]).max())
 
     card = ranking.card
-    days = [row for row in ranking.get_overall(DAYS_TO_SUCCESS, ranking.card.closing_metric) if find_longest(row) >= 1]
+    days = [
+        row
+        for row in ranking.get_overall(DAYS_TO_SUCCESS, ranking.card.closing_metric)
+        if find_longest(row) >= 1
+    ]
     wait = read_row(card, MetricKey("all", "", MEAN_WAIT))
     if days:
         # A change that only shortens the queues must still show on the sign.
