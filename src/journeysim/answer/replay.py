@@ -2,13 +2,14 @@
 
 Random numbers are counter-based, so a replay is exact unless the model, the inputs or the custom rules have
 changed. A run of an earlier version cannot be reproduced, so its tables come with a warning instead. A new
-question about it is refused if the events differ, because its answer would stand beside the stored results.
+question about it is refused if the visits or its own figure differ, because its answer would stand beside the
+stored results.
 """
 
 from __future__ import annotations
 
 import warnings
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 import polars as pl
 
@@ -36,6 +37,8 @@ _OF_RECORDS = (
     *(measure.like for measure in MEASURES.values()),
 )
 """The metrics of the events in the records. An earlier version may have priced them differently."""
+_OF_VISITS = ("visits_per_day", "served_fraction", "wait_mean_min", "service_mean_min")
+"""The metrics which show that the same visits took place, however their cases are counted."""
 
 NEW_TABLE_WARNING = gettext_noop(
     "an earlier version saved this run, so this table comes wholly from a new simulation and may differ from "
@@ -83,7 +86,7 @@ def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
             "processes" if any(option.processes for option in run.scenario.options) else "rules",
             CUSTOM_RULES_FILE,
         )
-        raise InputError.at(locate_run(run), problem, hint=hint)
+        raise InputError.at(locate_run(run), lazy_format(problem), hint=hint)
 
 
 def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics: MetricsByOption) -> None:
@@ -106,7 +109,7 @@ def refuse_replay(run: RunData, rules: OwnRules | None) -> InputError:
             "pass the same custom rules as in the original run; they must use month.uniform and "
             "month.memory instead of keeping their own state"
         )
-    return InputError.at(locate_run(run), problem, hint=hint)
+    return InputError.at(locate_run(run), lazy_format(problem), hint=lazy_format(hint))
 
 
 def locate_run(run: RunData) -> str:
@@ -122,12 +125,25 @@ def tabulate_metrics(option: str, replication: int, metrics: Iterable[Metric]) -
     return pl.DataFrame(labels | columns, METRICS_SCHEMA)
 
 
-def reproduces(run: RunData, replayed: pl.DataFrame) -> bool:
-    """Return whether the metrics of some replayed replications are those that the run has stored."""
+def choose_checked_metrics(run: RunData, figures: Iterable[str]) -> frozenset[str]:
+    """Return the metrics that the replay of an earlier version's run must match to give some figures.
+
+    A figure that the run does not store cannot be compared, so all metrics of the records stand in for it.
+    """
+    own = {"visits_per_day" if name == "volume_per_day" else name for name in figures}
+    are_stored = own.issubset(run.metrics["metric"].unique())
+    return frozenset((*own, *(_OF_VISITS if are_stored else _OF_RECORDS)))
+
+
+def reproduces(run: RunData, replayed: pl.DataFrame, checked: Collection[str] = ()) -> bool:
+    """Return whether the metrics of some replayed replications are those that the run has stored.
+
+    For a run of an earlier version, only the ``checked`` metrics count, by default all those of the records.
+    """
     replayed, numbers = replayed.with_columns(pl.col("value").fill_nan(None)), replayed["replication"]
     saved = run.metrics.filter(pl.col("replication").is_between(numbers.min(), numbers.max()))
     if is_of_earlier_version(run):
-        saved = saved.filter(pl.col("metric").is_in(_OF_RECORDS))
+        saved = saved.filter(pl.col("metric").is_in(list(checked or _OF_RECORDS)))
     # The run may be the adjusted copy that `Run.on_equal_terms` returns.
     return _agree(saved, replayed) or _agree(
         saved, make_metrics_comparable(replayed.filter(pl.col("month") >= 0), run.scenario)

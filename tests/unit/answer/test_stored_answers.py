@@ -87,9 +87,25 @@ def test_a_run_that_does_not_replay_keeps_its_breakdowns_and_saved_tables(hotlin
         assert old.table("hang-ups by hour").equals(hotline.table("hang-ups by hour"))
         with pytest.raises(journeysim.InputError, match="ask the new run"):
             old.table("median wait")
-    assert replay.call_count == 1
+    assert replay.call_count == 2  # once for each figure
 
 
 def test_an_older_run_replays_if_only_its_money_differs(hotline, monkeypatch):
     old = open_as_older(hotline, "staff_cost_per_day", monkeypatch)
     assert old.table("median wait").equals(hotline.table("median wait"))
+
+
+def test_an_older_run_refuses_only_the_figures_that_may_have_changed(hotline, monkeypatch):
+    old = open_as_older(hotline, "cases_per_day", monkeypatch)
+    for question in ("wait by month", "visits by month", "p90 days"):
+        with pytest.raises(journeysim.InputError, match="ask the new run"):
+            old.table("cases by hour")
+        assert old.table(question).equals(hotline.table(question))
+    assert old.table("cases by outcome").equals(old.table("cases_per_day by outcome"))
+
+
+def test_the_refusal_of_an_older_run_is_translated(hotline, monkeypatch):
+    old = open_as_older(hotline, "wait_mean_min", monkeypatch).ask("median wait")
+    assert "simulating" in format_answer(old)
+    with use_language("zh"):
+        assert "simulating" not in format_answer(old)

@@ -14,7 +14,7 @@ from journeysim.answer.records.estimation import Tally
 from journeysim.answer.records.reading import read_question
 from journeysim.answer.records.replaying import Records, replay_records
 from journeysim.answer.records.table import RecordTable
-from journeysim.answer.replay import is_of_earlier_version, locate_run
+from journeysim.answer.replay import choose_checked_metrics, is_of_earlier_version, locate_run
 from journeysim.errors import InputError
 from journeysim.running.execution import Execution
 from journeysim.scenario.measures import CURVE_QUESTIONS, RecordQuestion
@@ -84,22 +84,26 @@ def _read_saved_table(run: ComparedRun, question: RecordQuestion) -> RecordTable
 def _compute_tables(
     run: ComparedRun, questions: Sequence[RecordQuestion], execution: Execution | None
 ) -> list[RecordTable]:
-    card, tallies = get_scorecard(run), list[Tally]()
+    card, tallies, figures = get_scorecard(run), list[Tally](), set[str]()
     for question in questions:
         if (reading := read_question(card, question)) is None:
             raise InputError.at(locate_run(run), "this run has no records of this kind", question.measure)
         tallies.append(Tally(card, question, reading))
+        figures.add(reading.like)
 
     def receive(records: Records) -> None:
         for tally in tallies:
             tally.add(records)
 
-    if refusal := vars(run).get("_refused_replay"):
-        raise refusal
+    checked = choose_checked_metrics(run, figures)
+    refusals: dict[frozenset[str], InputError] = vars(run).setdefault("_refused_replays", {})
+    for failed, refusal in refusals.items():
+        if failed <= checked:
+            raise refusal
     try:
-        replay_records(run, vars(run).get("_rules"), receive, execution)
+        replay_records(run, vars(run).get("_rules"), receive, execution, checked=checked)
     except InputError as error:
         if is_of_earlier_version(run):  # each part of an answer would otherwise try again
-            vars(run)["_refused_replay"] = error
+            refusals[checked] = error
         raise
     return [tally.finish() for tally in tallies]
