@@ -29,6 +29,12 @@ PART_NAMES = (
 """The display names of the built-in loyalty tiers, churn reasons, banks and ways of choosing a bank."""
 UNNAMED_OUTCOME = BUILT_IN_OUTCOMES[-1]
 """The stored name of the outcome that readers see as "served"."""
+OUTCOME_NAMES = {
+    UNNAMED_OUTCOME: gettext_noop("served"),
+    "withdrawn": gettext_noop("withdrawn"),
+    "unserved": gettext_noop("unserved"),
+}
+"""The display names of the built-in outcomes."""
 _DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 _KINDS = {r" journey$|业务$": "need", r" channel$|渠道$": "channel"}
 """The words after a name that say which kind of part it is."""
@@ -130,8 +136,8 @@ def _index_places(scenario: Scenario, places: list[Place]) -> dict[str, Place]:
     """Return the places by their spellings. Those of the map outrank days and built-in names."""
     built_in = index_names(scenario, PART_NAMES, _) | index_names(scenario, _DAYS, format_days_heading)
     index = {words: Place(name) for words, name in built_in.items()}
-    served = index_names(scenario, [UNNAMED_OUTCOME], lambda _name: _("served"))
-    index |= dict.fromkeys(served, Place(UNNAMED_OUTCOME, "outcome"))
+    outcomes = index_names(scenario, [*OUTCOME_NAMES], lambda name: _(OUTCOME_NAMES[name]))
+    index |= {words: Place(name, "outcome") for words, name in outcomes.items()}
     for day, english, chinese in zip(WEEKDAYS, _DAY_NAMES, "一二三四五六日", strict=True):
         index |= dict.fromkeys((day, english, f"{english}s", f"周{chinese}"), Place(day, "weekday"))
     by_name = {place.name: place for place in reversed(places) if place.kind or place.name not in WEEKDAYS}

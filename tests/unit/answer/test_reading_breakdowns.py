@@ -8,10 +8,15 @@ import pytest
 import journeysim
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row
+from journeysim.answer.metric_columns import format_scoped_name
 from journeysim.answer.short.answer import build_short_answer, rank_rows
+from journeysim.answer.short.part_shares import sharpen_total
+from journeysim.answer.short.replies import Reply
 from journeysim.answer.tables.breakdowns import format_outcome_name
+from journeysim.language import use_language
 from journeysim.metric_table import FIGURES
 from journeysim.report.html.chain import build_chain
+from journeysim.scenario.question_names import find_place
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search.first_ideas import _suggest_for_waits
 
@@ -60,8 +65,8 @@ def simulate(text):
     return journeysim.run(parse_scenario(text), jobs=1, progress=False)
 
 
-def ask(text, question):
-    return build_short_answer(simulate(text).ask(question))
+def ask(text, *questions):
+    return build_short_answer(simulate(text).ask(*questions))
 
 
 @pytest.mark.slow
@@ -93,7 +98,8 @@ def test_largest_parts_and_the_rest_make_the_total(question):
 )
 def test_one_note_explains_parts_with_their_own_open_days(text, question, notes, has_shares):
     answer = ask(text, question)
-    assert sum("its own open days" in note for note in answer.notes) == notes
+    assert sum("its own open days" in note for note in answer.footer) == notes
+    assert not any("its own open days" in note for note in answer.notes)
     assert sum(row.shares.get("Today", 0) for row in answer.rows) == pytest.approx(float(has_shares))
 
 
@@ -130,3 +136,50 @@ def test_only_a_real_peak_is_named(text):
 def test_money_changes_only_if_the_amounts_shown_differ(before, after, is_changed):
     key, levels = MetricKey("all", "", "value_lost"), {"Today": before, "Two": after}
     assert Row(key, FIGURES[key.metric], levels, before, frozenset(["Two"])).is_changed("Two") == is_changed
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("figure", ["wait", "visits"])
+@pytest.mark.parametrize(
+    ("arrivals", "has_peak"), [("{per_hour: {09:00: 6, 11:00: 30, 16:00: 6}}", True), ("30 per hour", False)]
+)
+def test_long_peak_differs_from_constant_heavy_demand(figure, arrivals, has_peak):
+    title = ask(BRANCH.replace("22 per hour", arrivals), f"{figure} by hour").title
+    assert ("no clear peak" not in title) == has_peak
+
+
+@pytest.mark.slow
+def test_note_warns_of_an_option_with_other_open_days_in_a_market():
+    answer = ask(TOWN + "options: {Today: {}, Sat: {branches.North.hours.sat: 09:00-12:00}}", "visits")
+    assert sum('open days, which "Sat" changes' in note for note in answer.notes) == 1
+
+
+@pytest.mark.slow
+def test_two_breakdowns_each_keep_their_largest_parts_and_their_total():
+    text = NEEDS.partition("options")[0] + "options: {Today: {}, More: {staff.tellers.count: +1}}"
+    rows = [row for row in ask(text, "visits by need", "visits by hour").rows if row.is_asked]
+    assert [row.key.name for row in rows if row.key.scope == "need" and not row.spare] == [*"ihg"]
+    labels = [row.label for row in ask(text, "cases by outcome", "cases by path").rows if row.is_asked]
+    assert labels[2] == labels[-1] == "cases a day"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("question", "notes"), [("satisfaction by month at least 50%", 1), ("wait at most 5 min", 0)]
+)
+def test_note_warns_if_a_target_takes_another_figure(question, notes):
+    assert sum("Without a target" in note for note in ask(TOWN, question).notes) == notes
+
+
+@pytest.mark.parametrize("name", ["withdrawn", "unserved"])
+def test_built_in_outcome_has_a_chinese_name_that_can_be_asked_for(name):
+    with use_language("zh"):
+        label = format_scoped_name("outcome", name)
+    assert not label.isascii()
+    assert find_place(label, parse_scenario(BRANCH)).name == name
+
+
+def test_total_is_as_precise_as_its_largest_part():
+    key = MetricKey("all", "", "visits_per_day")
+    *parts, total = (Row(key, FIGURES[key.metric], {"Today": n}, n, frozenset()) for n in (7.6, 2.9, 10.5))
+    assert sharpen_total(Reply((*parts,), total)).total.round_level(10.5) == 10.5

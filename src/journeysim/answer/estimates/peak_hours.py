@@ -18,33 +18,44 @@ MIN_HOUR_REACH = 0.005
 _MIN_GAP = 0.2
 """By this fraction of the worst hour's level, the median hour must be better. Queues build up slowly even
 under constant demand, so a significant gap is not enough."""
+_EXTRA_QUIET_GAP = 0.2
+"""What a quiet hour must add to that fraction, because it is better than the median on any day."""
 _SD_PER_MAD = 1.4826
 """The standard deviation of a normal distribution, in median absolute deviations."""
 
 
 def has_worst_hour(card: Scorecard, metric: str, option: str) -> bool:
     """Return whether an option's stored half hours have a peak; see `has_peak`."""
-    keys = (MetricKey("half_hour", name, metric) for name in card.run.half_hours.values())
+    keys = (MetricKey("half_hour", name, metric) for _start, name in sorted(card.run.half_hours.items()))
     return has_peak((read_row(card, key) for key in keys), option)
 
 
 def has_peak(hours: Iterable[Row], option: str) -> bool:
-    """Return whether the worst hour, or the largest for an amount, clearly differs from the median hour.
+    """Return whether the worst hour, or the largest for an amount, stands out among hours in time order.
 
-    The best hour is no yardstick, because a day starts without a queue. Nor is the second worst, because a
-    peak can last for hours.
+    It must clearly differ from the median hour or, since a peak can last most of the day, from a quiet one.
+    That is the best quartile after the first eighth of the day, because a day starts without a queue.
     """
     rows = [row for row in hours if row.reach >= MIN_HOUR_REACH and not math.isnan(row.levels[option])]
     if len(rows) < 2:
         return False
+    opening = rows[: len(rows) // 8]
     rows.sort(key=lambda row: row.levels[option], reverse=not rows[0].is_lowest_first)
-    worst, middle = rows[0], len(rows) // 2
-    levels = [row.levels[option] for row in (worst, rows[middle])]
+    later = [rank for rank, row in enumerate(rows) if row not in opening]
+    median, quiet = len(rows) // 2, later[len(later) * 3 // 4]
+    gap = 0 if rows[0].is_amount else _MIN_GAP
+    return _stands_out(rows, option, median, gap) or _stands_out(rows, option, quiet, gap + _EXTRA_QUIET_GAP)
+
+
+def _stands_out(ranked: Sequence[Row], option: str, other: int, min_gap: float) -> bool:
+    """Return whether the first hour differs from another significantly, and by more than a fraction."""
+    worst = ranked[0]
+    levels = [row.levels[option] for row in (worst, ranked[other])]
     if worst.is_lowest_first and worst.figure.is_share:
         levels = [100 - level for level in levels]
-    if math.isclose(levels[0], levels[1], rel_tol=0 if worst.is_amount else _MIN_GAP):
+    if math.isclose(levels[0], levels[1], rel_tol=min_gap):
         return False
-    return _is_significant([row.samples[option] for row in rows], middle)
+    return _is_significant([row.samples[option] for row in ranked], other)
 
 
 def _is_significant(hours: Sequence[Samples], other: int) -> bool:
@@ -60,7 +71,7 @@ def _is_significant(hours: Sequence[Samples], other: int) -> bool:
     if degrees > 0:
         variance = (residuals**2).sum() / degrees * (1 / counts[[0, other]].clip(1)).sum()
     else:  # in a single replication, the scatter of the ordinary hours stands for the error
-        scatter = _SD_PER_MAD * np.ma.median(abs(means - means[other]))
+        scatter = _SD_PER_MAD * np.median(abs(means - means[len(hours) // 2]).compressed())
         variance, degrees = 2 * scatter**2, len(hours) - 1
     if not variance:
         return True

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import chain
 
 import numpy as np
 
@@ -60,6 +61,39 @@ def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:
     )
 
 
+def sharpen_total(reply: Reply) -> Reply:
+    """Return a reply whose total has as many decimals as its largest part, so that they visibly add up."""
+    if not (reply.total and are_summable(reply)):
+        return reply
+    largest = max(reply.rows, key=lambda row: np.nan_to_num(row.reference))
+    missing = max(largest.decimals - reply.total.decimals, 0)
+    return replace(reply, total=replace(reply.total, extra_decimals=reply.total.extra_decimals + missing))
+
+
+def explain_changed_days(card: Scorecard, reply: Reply) -> list[str]:
+    """Return a note if a market's options average a daily amount over other days than the baseline."""
+    owners = _list_daily_owners(reply)
+    if not (owners and card.has_market):
+        return []
+    calendars = {name: find_open_dates(each.market) for name, each in card.definitions.items() if each.market}
+    usual = calendars[card.baseline.name]
+    for option, dates in calendars.items():
+        branches = (name for name in owners if dates.get(name) and usual.get(name))
+        is_part_changed = any(dates[name] != usual[name] for name in branches)
+        if is_part_changed or {*chain(*dates.values())} != {*chain(*usual.values())}:
+            text = _(
+                "Each daily figure is an average over its own open days, which {option} changes, "
+                "so it can rise or fall for that reason alone."
+            )
+            return [text.format(option=quote_name(option))]
+    return []
+
+
+def _list_daily_owners(reply: Reply) -> set[str]:
+    """Return the name of each daily amount's place, or of the branch that it belongs to."""
+    return {row.key.name.partition(": ")[0] for row in reply.rows if row.is_daily}
+
+
 def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
     """Return a note if the parts of a daily amount are averages over other days than their total."""
     if not (reply.total and reply.rows[0].is_daily):
@@ -74,7 +108,7 @@ def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
 
 def _do_branch_days_differ(card: Scorecard, reply: Reply) -> bool:
     """Return whether the parts are daily amounts of branches that some option opens on different days."""
-    owners = {row.key.name.partition(": ")[0] for row in reply.rows if row.is_daily}
+    owners = _list_daily_owners(reply)
     for market in filter(None, (option.market for option in card.definitions.values())):
         calendars = {frozenset(dates) for name, dates in find_open_dates(market).items() if name in owners}
         if len(calendars - {frozenset()}) > 1:
