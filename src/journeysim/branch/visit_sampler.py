@@ -21,6 +21,7 @@ from journeysim.branch.cases.out_of_hours import (
     draw_out_of_hours_arrivals,
     draw_out_of_hours_candidates,
 )
+from journeysim.branch.demand.channel_users import flag_channel_only_minutes
 from journeysim.branch.demand.finite_source import draw_population_arrivals
 from journeysim.branch.demand.paths import mask_visits_avoiding
 from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints
@@ -31,13 +32,15 @@ from journeysim.branch.sampling.arrivals import (
     CandidateArrivals,
     draw_scheduled_arrivals,
     generate_arrivals,
+    is_scheduled_visit,
     replay_candidates,
 )
 from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, DrawCache
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.journey.checks.channel_hours import choose_usual_map, flag_channel_needs
 from journeysim.journey.schema.model import Journey
-from journeysim.utils.units import FloatArray, IntArray
+from journeysim.utils.units import FloatArray, IntArray, to_ticks
 
 
 @dataclass(frozen=True)
@@ -46,7 +49,7 @@ class BranchInMarket:
 
     customers: BranchCustomers  # the branch's customers among the people nearby
     catchment: Catchment  # the people nearby, with their visit rates on the simulated days
-    out_of_hours: Catchment  # the same people, with their visit rates while the branch is closed
+    out_of_hours: Catchment  # the same people, with their visit rates in channels with their own hours
     cache: DrawCache  # draws shared among the options
     guests: tuple[BranchCustomers, ...] = ()  # customers of other branches that are closed
     # shape (people in the market,), the share of visits made by each person who has not yet learnt that a
@@ -77,13 +80,18 @@ class VisitSampler:
 
     def draw_out_of_hours(self, plan: BranchPlan, day: OpenDay, until: int) -> list[ArrivalArrays]:
         """Draw the first contacts while the branch is closed, between a day's opening and ``until``."""
+        parts = (part[~plan.day.is_open(part.tick)] for part in self._draw_for_channels(plan, day, until))
+        return [part for part in parts if part.tick.size]
+
+    def _draw_for_channels(self, plan: BranchPlan, day: OpenDay, until: int) -> list[ArrivalArrays]:
+        """Draw the channels' first contacts while the branch is closed in this map or in the baseline."""
         journey, streams, market = self.journey, self.streams, self.market
         if not journey.channels:
             return []
         if market is None:
             parts = [
                 draw_out_of_hours_arrivals(
-                    journey, plan, day, until, streams, np.atleast_2d(self.demand_factor)[-1]
+                    journey, plan, day, until, streams, np.atleast_2d(self.demand_factor)[-1], self.baseline
                 )
             ]
         else:
@@ -92,10 +100,10 @@ class VisitSampler:
                 [replace(market.customers, catchment=market.out_of_hours), *market.guests]
             ):
                 candidates = draw_out_of_hours_candidates(
-                    journey, plan, day, self.pending, people.catchment, streams, market.cache
+                    journey, plan, day, self.pending, people.catchment, streams, market.cache, self.baseline
                 )
                 parts.append(self._select_visits(plan, candidates, people, number))
-        return [part for part in parts if part.tick.size]
+        return parts
 
     def _select_visits(
         self, plan: BranchPlan, candidates: CandidateArrivals, people: BranchCustomers, number: int
@@ -141,6 +149,40 @@ class VisitSampler:
 
     def _draw_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
         """Sample the arrivals that begin a case on a batch of days, including appointments."""
+        journey, parts = self.journey, self._draw_visitors(plan, batch)
+        if journey.channels and self.baseline is not None:
+            is_in_channel = flag_channel_needs(journey, *journey.channels)
+            others = [part[~is_in_channel[part.need]] for part in parts]
+            users = [part[is_in_channel[part.need]] for part in self._draw_at_channel_rates(plan, batch)]
+            parts = [ArrivalArrays.merge([*others, *users])]
+        if plan.population is not None and plan.volume_factor > 0:
+            parts.append(draw_population_arrivals(plan, batch, self.streams, journey, plan.population))
+        return parts
+
+    def _draw_at_channel_rates(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
+        """Draw the opening hours' visitors without those whom other hours would add to the channels."""
+        journey, market = (
+            self.journey,
+            self.market and replace(self.market, catchment=self.market.out_of_hours),
+        )
+        sampler = replace(self, market=market, demand_factor=np.atleast_2d(self.demand_factor)[-1])
+        visits, parts = ArrivalArrays.together(sampler._draw_visitors(plan, batch)), []
+        for position, day in enumerate(batch):
+            usual = choose_usual_map(journey, self.baseline, day.date)
+            if usual.hours_on(day.date) == journey.hours_on(day.date):
+                continue
+            # In added hours, an open channel keeps its out-of-hours users instead of gaining walk-ins.
+            for channel in journey.channels:
+                added = np.flatnonzero(flag_channel_only_minutes(journey, channel, usual, day.date))
+                is_added = (visits.day == position) & np.isin(visits.tick // to_ticks(1), added)
+                is_user = flag_channel_needs(journey, channel)[visits.need] & ~is_scheduled_visit(visits.case)
+                visits = visits[~(is_added & is_user)]
+            users = self._draw_for_channels(plan, day, plan.day.closes)
+            parts += [replace(part, day=part.day + position)[plan.day.is_open(part.tick)] for part in users]
+        return [visits, *parts]
+
+    def _draw_visitors(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
+        """Sample the walk-ins, appointments and opening queues of a batch of days."""
         journey, streams, market = self.journey, self.streams, self.market
         log, factor = journey.arrivals.recorded, np.atleast_2d(self.demand_factor)[0]
         if market is not None:
@@ -158,8 +200,6 @@ class VisitSampler:
                 *draw_scheduled_arrivals(plan, batch, streams),
                 generate_arrivals(plan, batch, streams, factor),
             ]
-        if plan.population is not None and plan.volume_factor > 0:
-            parts.append(draw_population_arrivals(plan, batch, streams, journey, plan.population))
         return parts
 
     def _drop_unstaffed(self, plan: BranchPlan, day: OpenDay, arrivals: ArrivalArrays) -> ArrivalArrays:

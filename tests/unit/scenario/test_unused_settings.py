@@ -56,6 +56,7 @@ CASES = [  # the rest of the map, the setting, its value, and a change that puts
     (FILES, "segments.gold.acceptable_wait", "9 min", None),
     (FILES, DESK + "moment_of_truth", True, None),
     (FILES, "staff.clerks.attentive_share", 0.5, None),
+    (FILES, "staff.clerks.speeds_up", {"from_length": 2, "time_factor": 0.5}, None),
     ({DESK + "patience": "5 min"}, "patience", "9 min", None),
     ({DESK + "patience": "5 min"}, "segments.gold.patience", "9 min", None),
     ({f"segments.{name}.patience": "5 min" for name in MAP["segments"]}, "patience", "9 min", None),

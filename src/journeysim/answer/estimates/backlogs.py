@@ -16,6 +16,8 @@ from journeysim.answer.estimates.comparison import (
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.funnel import format_exit_name
+from journeysim.journey.checks.attendance import estimate_attendance
+from journeysim.journey.checks.closed_dates import mark_closed_dates
 from journeysim.journey.checks.workload import find_overloads as find_planned_overloads
 from journeysim.journey.schema.model import Journey
 
@@ -40,11 +42,12 @@ class Team:
     growth_per_day: float  # 0 unless it is overloaded, or if cases expire as fast as they pile up
     excess: float  # the work that it cannot do, as a fraction of what it does; NaN if it does none
     files_per_day: float  # the files that it finishes
+    busy_at_work: float = math.nan  # like ``busy``, but of the time that is left after sick leave
 
     @property
     def is_bottleneck(self) -> bool:
         """Whether files wait for the team because it is very busy, or wait for more than a day."""
-        is_slow = self.busy >= _BUSY or self.backlog > self.files_per_day
+        is_slow = self.busy_at_work >= _BUSY or self.backlog > self.files_per_day
         return self.is_overloaded or (is_slow and self.backlog >= 1)
 
 
@@ -55,7 +58,7 @@ def find_overloads(option: OptionResult, journey: Journey, days: Sequence[OpenDa
 
 def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
     """Yield the teams that work on files during the simulated ``days``."""
-    work, staff = option.by("work"), option.by("staff")
+    work = option.by("work")
     teams: dict[tuple[str, ...], list[str]] = {}
     for name, point in journey.touchpoints.items():
         if name in work and point.queue is not None:
@@ -66,15 +69,13 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
             sum(work[step][metric].mean for step in steps)
             for metric in (BACKLOG, BACKLOG_GROWTH, "files_per_day")
         )
-        # With several branches, a group's name follows that of its branch.
-        members = [
-            each for name, each in staff.items() if name in groups or name.partition(": ")[2] in groups
-        ]
-        shares = (each["utilisation"].mean for each in members)
-        busy = max((share for share in shares if not math.isnan(share)), default=math.nan)
-        is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not busy < _BUSY
-        is_growing = growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done)
-        is_stuck = busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done
+        busy, at_work = _measure_busy_shares(option, journey, groups)
+        # Sick days are random, so a team that never rests can fall short of its expected time at work.
+        may_never_rest = at_work > busy and at_work >= _BUSY
+        is_saturated = at_work >= _SATURATED or (may_never_rest and bool(_find_planned_load(journey, steps)))
+        is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not at_work < _BUSY
+        is_growing = growth > _MIN_GROWTH * done and (is_certain or is_saturated or not done)
+        is_stuck = is_saturated and growth > -_MIN_GROWTH * done and backlog > done
         load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
         peak = work[steps[0]].get("backlog_peak_day")
         # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
@@ -91,12 +92,28 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
             growth_per_day=growth if is_growing else 0.0,
             excess=excess,
             files_per_day=done,
+            busy_at_work=at_work,
         )
+
+
+def _measure_busy_shares(
+    option: OptionResult, journey: Journey, groups: Sequence[str]
+) -> tuple[float, float]:
+    """Return the highest busy share of some groups' rostered time, and of their expected time at work."""
+    rostered, at_work = [], []
+    for name, metrics in option.by("staff").items():
+        # With several branches, a group's name follows that of its branch.
+        group = name if name in groups else name.partition(": ")[2]
+        if group in groups and not math.isnan(share := metrics["utilisation"].mean):
+            rostered.append(share)
+            at_work.append(share / (estimate_attendance(journey, group) or 1.0))
+    return max(rostered, default=math.nan), max(at_work, default=math.nan)
 
 
 def _find_planned_load(journey: Journey, steps: Sequence[str]) -> float | None:
     """Return a typical week's work divided by the capacity according to the map, if that is above 1."""
-    overloads = (each for each in find_planned_overloads(journey) if each.weekly_growth_hours)
+    typical = mark_closed_dates(journey, ())
+    overloads = (each for each in find_planned_overloads(typical) if each.weekly_growth_hours)
     return next((each.load for each in overloads if steps[0] in each.touchpoints), None)
 
 

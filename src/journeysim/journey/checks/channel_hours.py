@@ -9,10 +9,11 @@ from functools import lru_cache, partial
 import numpy as np
 
 from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_value_for_date
+from journeysim.journey.checks.closed_dates import get_actual_hours
 from journeysim.journey.checks.own_shifts import is_shut_down
 from journeysim.journey.schema.model import Journey
 from journeysim.tables.cell_dates import Span
-from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, BoolArray, FloatArray
 
 
 def get_channel_hours(journey: Journey, channel: str, day: date) -> OpeningHours | None:
@@ -32,24 +33,50 @@ def list_channel_rates(journey: Journey, channel: str, day: date) -> StepFunctio
     return () if hours is None else hours.while_open(hours.steps(per_hour))
 
 
+def flag_channel_needs(journey: Journey, *channels: str) -> BoolArray:
+    """Return whether each need starts in one of some channels."""
+    return np.array([journey.touchpoints[need.start].channel in channels for need in journey.needs.values()])
+
+
+def choose_usual_map(journey: Journey, baseline: Journey | None, day: date) -> Journey:
+    """Return the map whose opening hours say when the users of an open channel come at the daytime rate.
+
+    This is the baseline, if it has such users, because they do not care when an option opens the branch.
+    """
+    if baseline is None or baseline.arrivals.recorded is not None or not baseline.arrivals.total_scale:
+        return journey
+    return journey if is_shut_down(baseline, day) else baseline
+
+
+def flag_open_minutes(journey: Journey, day: date, channel: str | None = None) -> BoolArray:
+    """Return whether the branch, or else a channel, is open in each minute of a date and of the next."""
+    is_open = np.zeros((2, MINUTES_PER_DAY), dtype=np.bool_)
+    get_hours = (
+        partial(get_channel_hours, journey, channel) if channel else partial(get_actual_hours, journey)
+    )
+    for offset, row in enumerate(is_open):
+        for opens, closes in _list_spans(get_hours, day + timedelta(offset)):
+            row[opens:closes] = True
+    return is_open.ravel()
+
+
 def compute_channel_mix(journey: Journey, channel: str) -> FloatArray:
     """Return the share of each segment and need among a channel's out-of-hours arrivals.
 
     These have the needs that start in the channel, in the proportions of all arrivals. The shape is
     (segments, needs).
     """
-    starts_here = [journey.touchpoints[need.start].channel == channel for need in journey.needs.values()]
     mix = np.array(
         [
             [(segment.share or 0.0) * need.share_for(name) for need in journey.needs.values()]
             for name, segment in journey.segments.items()
         ]
-    ) * np.array(starts_here)
+    ) * flag_channel_needs(journey, channel)
     return np.asarray(mix / (mix.sum() or 1.0))
 
 
 def count_out_of_hours_arrivals(
-    journey: Journey, days: Iterable[date], within: Journey | None = None
+    journey: Journey, days: Iterable[date], within: Journey | None = None, baseline: Journey | None = None
 ) -> FloatArray:
     """Return the arrivals to expect in all channels while the branch is closed, shape (segments, needs).
 
@@ -57,6 +84,7 @@ def count_out_of_hours_arrivals(
     ----------
     days : calendar dates, whether open or closed.
     within : another map. Only the times at which its branch or the same channel is open then count.
+    baseline : the map with the usual opening hours; see `choose_usual_map`.
     """
     total = np.zeros((len(journey.segments), len(journey.needs)))
     dates = [day for day in days if not is_shut_down(journey, day)] if journey.channels else []
@@ -66,7 +94,8 @@ def count_out_of_hours_arrivals(
             if rates := list_channel_rates(journey, channel, day):
                 own = _list_spans(partial(get_channel_hours, journey, channel), day)
                 wanted = own if within is None else _list_reachable_spans(within, channel, day)
-                arrivals += _sum_arrivals(rates, own, wanted, _list_spans(journey.hours_on, day))
+                usual = choose_usual_map(journey, baseline, day)
+                arrivals += _sum_arrivals(rates, own, wanted, _list_spans(usual.hours_on, day))
         total += arrivals * journey.arrivals.total_scale * compute_channel_mix(journey, channel)
     return total
 

@@ -14,6 +14,7 @@ from journeysim.journey.calendar.days import (
     get_step_value,
     parse_day_terms,
 )
+from journeysim.journey.checks.closed_dates import get_actual_hours
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, StaffGroup, StaffMemberId
 from journeysim.journey.schema.shift_work import Shift
@@ -45,13 +46,14 @@ def list_groups_with_own_shifts(journey: Journey) -> tuple[str, ...]:
 
 def count_days_to_reopening(journey: Journey, day: date) -> int | None:
     """Return the days from a date to the next open day, or None if that is over `MAX_CLOSED_DAYS` later."""
-    return next((days for days in range(1, MAX_CLOSED_DAYS + 2) if journey.hours_on(day + days * _DAY)), None)
+    later = range(1, MAX_CLOSED_DAYS + 2)
+    return next((days for days in later if get_actual_hours(journey, day + days * _DAY)), None)
 
 
 def is_shut_down(journey: Journey, day: date) -> bool:
     """Return whether a date falls in a closure of more than `MAX_CLOSED_DAYS`."""
     earlier = (day - days * _DAY for days in range(MAX_CLOSED_DAYS + 1))
-    last_open = next(filter(journey.hours_on, earlier), None)
+    last_open = next((each for each in earlier if get_actual_hours(journey, each)), None)
     return last_open != day and (last_open is None or count_days_to_reopening(journey, last_open) is None)
 
 
@@ -91,7 +93,7 @@ def find_workforce(journey: Journey, name: str, day: date) -> tuple[StaffGroup, 
     """
     group, calendar = journey.staff[name], journey.calendar
     if hours := journey.hours_on(day):
-        return group, hours
+        return (group, hours) if get_actual_hours(journey, day) else None
     if name not in list_groups_with_own_shifts(journey) or is_shut_down(journey, day):
         return None
     shifts = {

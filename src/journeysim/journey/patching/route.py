@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from journeysim.errors import InputError, raise_if_problems
+from journeysim.journey.checks.closed_dates import get_closed_dates, mark_closed_dates
 from journeysim.journey.load import require_unedited, validate_map
 from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches
@@ -80,4 +81,5 @@ def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable
         return carry_recorded_days(journey.document, changed, [each.patch for each in log.edits])
 
     changes = build_patches(patches, "patch", remove)
-    return load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
+    patched = load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
+    return mark_closed_dates(patched, get_closed_dates(journey))

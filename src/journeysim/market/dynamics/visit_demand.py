@@ -10,6 +10,7 @@ from itertools import chain
 
 import numpy as np
 
+from journeysim.branch.demand.channel_users import count_unmoved_users
 from journeysim.branch.demand.demand_shift import (
     ExpectedVisits,
     count_out_of_hours_visits,
@@ -94,9 +95,7 @@ class BranchDemand:
         visits = self.visits_by_month[month.number]
         full = (visits.usual + visits.booked) * np.array([np.ones_like(visits.ratio), visits.ratio.clip(1.0)])
         scale = self.branch.journey.arrivals.visit_frequency / self.baseline.journey.arrivals.visit_frequency
-        moved = [
-            _count_moved_visits(each, month, self.baseline.journey) for each in (self.baseline, self.branch)
-        ]
+        moved = [_count_moved_visits(each, month, self.baseline) for each in (self.baseline, self.branch)]
         return np.asarray(full + np.array([scale * moved[0], moved[1]]))
 
     @cached_property
@@ -177,17 +176,23 @@ class BranchDemand:
         ]
 
 
-def _count_moved_visits(branch: MarketBranch, month: TimelineMonth, segment_map: Journey) -> FloatArray:
+def _count_moved_visits(branch: MarketBranch, month: TimelineMonth, baseline: MarketBranch) -> FloatArray:
     """Return the out-of-hours visits that a month gains, as closed days go with the preceding open day."""
+    segment_map = baseline.journey
+
+    def count_visits(journey: Journey, usual: Journey, days: list[date]) -> FloatArray:
+        by_day, _ = count_unmoved_users(usual, journey, days, segment_map)
+        return by_day + count_out_of_hours_visits(journey, days, segment_map, baseline=usual)
+
     moved = np.zeros(len(segment_map.segments))
     dates = [day for _, day in month.days]
     opened = [day for day in dates if branch.on(day).hours_on(day)]
     for day in dates[: dates.index(opened[0])] if opened else dates:
-        moved -= count_out_of_hours_visits(branch.on(day), [day], segment_map)
+        moved -= count_visits(branch.on(day), baseline.on(day), [day])
     for last in opened[-1:]:
         journey = branch.on(last)
         closed = (last + timedelta(days=n) for n in range(1, count_days_to_reopening(journey, last) or 1))
-        moved += count_out_of_hours_visits(journey, [day for day in closed if day > dates[-1]], segment_map)
+        moved += count_visits(journey, baseline.on(last), [day for day in closed if day > dates[-1]])
     return moved
 
 
