@@ -13,12 +13,18 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.journey.calendar.days import StepFunction, get_step_value, get_value_for_date
+from journeysim.journey.calendar.days import StepFunction, clear_spans, get_step_value, get_value_for_date
 from journeysim.journey.checks.own_shifts import (
     count_days_to_reopening,
     count_staff_outside_hours,
     list_groups_with_own_shifts,
     sum_over_date,
+)
+from journeysim.journey.checks.paid_time import (
+    compute_contract_balance_min,
+    list_new_closures,
+    sum_closed_weeks_min,
+    sum_paid_break_min,
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import StaffMemberId
@@ -185,6 +191,8 @@ class DayPlan:
     ticket_limits: tuple[TicketLimits, ...] = ()
     outside_rosters: tuple[OutsideRoster, ...] = ()  # of the groups that follow their own shifts
     segment_shares: tuple[float, ...] = ()  # each segment's share of ``rates``; empty for the map's shares
+    # by staff group, the time that is paid beyond rosters and absence; empty if there is none
+    unrostered_ticks: tuple[int, ...] = ()
 
     @cached_property
     def rostered_ticks(self) -> tuple[int, ...]:
@@ -207,7 +215,7 @@ class DayPlan:
         return sorted(self.paid_rosters[index].list_periods(self.closes) + outside)
 
     def sum_paid_ticks(self, index: int) -> int:
-        """Return a staff group's paid time in ticks, with absence but without overtime."""
+        """Return a staff group's paid time in ticks, with absence and whole contracts but no overtime."""
         return self._paid_ticks[index]
 
     @cached_property
@@ -216,6 +224,8 @@ class DayPlan:
         ticks = [roster.sum_server_ticks(self.closes) + absent for roster, absent in parts]
         for each in self.outside_rosters:
             ticks[each.group] += each.paid_ticks
+        for group, unrostered in enumerate(self.unrostered_ticks):
+            ticks[group] += unrostered
         return ticks
 
     def is_open(self, tick: IntArray) -> BoolArray:
@@ -251,11 +261,22 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
     plans = _get_plan_cache(journey)
     if day not in plans:
         outside = _plan_outside_rosters(journey, day)
-        kind = journey.kind_of(day), outside
+        contract_ticks = _list_contract_ticks(journey, day)
+        kind = journey.kind_of(day), outside, list_new_closures(journey, day), contract_ticks
         if kind not in plans:
-            plans[kind] = _build_day_plan(journey, day, outside)
+            plans[kind] = _build_day_plan(journey, day, outside, contract_ticks)
         plans[day] = plans[kind]
     return plans[day]
+
+
+def _list_contract_ticks(journey: Journey, day: date) -> tuple[int, ...]:
+    """Return, by staff group, the contracted time that a date pays for beyond its shifts."""
+    if not journey.people or journey.hours_on(day) is None:
+        return (0,) * len(journey.staff)
+    return tuple(
+        to_ticks(compute_contract_balance_min(journey, name, day) + sum_closed_weeks_min(journey, name, day))
+        for name in journey.staff
+    )
 
 
 def _plan_outside_rosters(journey: Journey, day: date) -> tuple[OutsideRoster, ...]:
@@ -338,7 +359,9 @@ def get_calendar_cache(*calendars: object) -> dict[Hashable, Any]:  # noqa: ARG0
     return {}
 
 
-def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, ...]) -> DayPlan | None:
+def _build_day_plan(
+    journey: Journey, day: date, outside: tuple[OutsideRoster, ...], contract_ticks: tuple[int, ...]
+) -> DayPlan | None:
     hours = journey.hours_on(day)
     if hours is None:
         return None
@@ -348,18 +371,30 @@ def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, .
         full_rosters = tuple(
             group.roster_on(journey.calendar, day, hours, with_absent=True) for group in groups
         )
-    if journey.has_other_hours:
+    if closed := list_new_closures(journey, day):
         # Staff who meet customers are not assumed to keep working during hours that an option closes.
         own = {each.group for each in outside}
         rosters, full_rosters = (
-            tuple(steps if group in own else hours.while_open(steps) for group, steps in enumerate(each))
+            tuple(steps if group in own else clear_spans(steps, closed) for group, steps in enumerate(each))
             for each in (rosters, full_rosters)
         )
     arrivals = journey.arrivals
     rates, shares = tuple(journey.per_hour_on(day)), journey.segment_demand_on(day).shares
     tickets = _list_ticket_limits(journey, day)
+    unrostered = tuple(
+        ticks + to_ticks(sum_paid_break_min(journey, name, day))
+        for name, ticks in zip(journey.staff, contract_ticks, strict=True)
+    )
     plan = _intern_day_plan(
-        hours.spans, hours.at_close == "serve", rates, shares, rosters, full_rosters, tickets, outside
+        hours.spans,
+        hours.at_close == "serve",
+        rates,
+        shares,
+        rosters,
+        full_rosters,
+        tickets,
+        outside,
+        unrostered if any(unrostered) else (),
     )
     if arrivals.volume_factor == 0 and arrivals.appointments is None and arrivals.population is None:
         # A branch with no arrivals counts as closed, so its staff are not paid.
@@ -369,6 +404,7 @@ def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, .
             paid_rosters=(empty_schedule,) * len(rosters),
             absent_ticks=(0,) * len(rosters),
             outside_rosters=(),
+            unrostered_ticks=(),
         )
     return plan
 
@@ -396,6 +432,7 @@ def _intern_day_plan(
     full_rosters: tuple[StepFunction, ...],
     ticket_limits: tuple[TicketLimits, ...],
     outside: tuple[OutsideRoster, ...],
+    unrostered_ticks: tuple[int, ...],
 ) -> DayPlan:
     """Build and cache the opening hours, arrival rates and rosters of a day.
 
@@ -426,6 +463,7 @@ def _intern_day_plan(
         ticket_limits=ticket_limits,
         outside_rosters=outside,
         segment_shares=segment_shares,
+        unrostered_ticks=unrostered_ticks,
     )
 
 
@@ -440,10 +478,9 @@ def build_roster_with_absences(
     if hours is None:
         raise ValueError(f"the branch is closed on {day}")
     roster = journey.staff[group].roster_on(journey.calendar, day, hours, ill_on=get_absentees)
-    pauses = [(before[1], after[0]) for before, after in pairwise(hours.spans)]
     opens, closes = to_ticks(hours.open_min), to_ticks(hours.close_min)
     if group not in list_groups_with_own_shifts(journey):
-        roster = _bridge_roster_gaps(roster, pauses, hours.close_min)
+        roster = _bridge_roster_gaps(roster, hours.pauses, hours.close_min)
     return _clip_roster(roster, opens, closes)
 
 
@@ -584,16 +621,18 @@ def compute_weekly_paid_hours(journey: Journey, dates: Iterable[date]) -> dict[s
 
     Each weekday counts once, as the mean of its open dates, however often it occurs in ``dates``.
     """
-    by_weekday: dict[int, list[DayPlan]] = {}
+    by_weekday: dict[int, list[tuple[date, DayPlan]]] = {}
     for day in dates:
         if plan := plan_day(journey, day):
-            by_weekday.setdefault(day.weekday(), []).append(plan)
+            by_weekday.setdefault(day.weekday(), []).append((day, plan))
     hours = dict.fromkeys(journey.staff, 0.0)
     for plans in by_weekday.values():
         for index, name in enumerate(journey.staff):
-            ticks = sum(plan.sum_paid_ticks(index) for plan in plans)
-            hours[name] += ticks / len(plans) / to_ticks(60)
-    return hours
+            ticks = sum(plan.sum_paid_ticks(index) for _, plan in plans)
+            of_closed_weeks = sum(to_ticks(sum_closed_weeks_min(journey, name, day)) for day, _ in plans)
+            hours[name] += max(ticks - of_closed_weeks, 0) / len(plans) / to_ticks(60)
+    # A contract's daily shares are rounded to ticks, which must not show in its weekly hours.
+    return {name: round(n, 4) if journey.staff[name].people else n for name, n in hours.items()}
 
 
 def compute_expected_arrivals(journey: Journey, day: date, within: IntArray | None = None) -> float:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from functools import cached_property, lru_cache
-from itertools import chain, pairwise
+from itertools import chain, pairwise, product
 from typing import Annotated, Any, Literal, TypeVar
 
 from pydantic import (
@@ -578,6 +578,11 @@ class OpeningHours:
         return self.spans[-1][1]
 
     @property
+    def pauses(self) -> tuple[Span, ...]:
+        """The closures between the day's opening periods."""
+        return tuple((closes, opens) for (_, closes), (opens, _) in pairwise(self.spans))
+
+    @property
     def nearer_to_opening_min(self) -> int:
         """The time just after the midpoint between closing and reopening.
 
@@ -626,14 +631,30 @@ class OpeningHours:
 
     def while_open(self, steps: StepFunction) -> StepFunction:
         """Set a daily rate or headcount to 0 during midday closures, returning a copy."""
-        for (_, closes), (opens, _) in pairwise(self.spans):
-            outside = [step for step in steps if not closes <= step[0] <= opens]
-            steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))
-        return steps
+        return clear_spans(steps, self.pauses)
 
     def includes(self, minute: float) -> bool:
         """Return whether the branch is open at the given minute."""
         return any(start <= minute < end for start, end in self.spans)
+
+
+def clear_spans(steps: StepFunction, spans: Iterable[Span]) -> StepFunction:
+    """Return a daily rate or headcount that is 0 during the given periods."""
+    for start, end in spans:
+        outside = [step for step in steps if not start <= step[0] <= end]
+        steps = tuple(sorted([*outside, (start, 0), (end, get_step_value(steps, end))]))
+    return steps
+
+
+def intersect_spans(spans: Iterable[Span], others: Iterable[Span]) -> tuple[Span, ...]:
+    """Return the periods that two lists of periods have in common."""
+    shared = ((max(one[0], other[0]), min(one[1], other[1])) for one, other in product(spans, others))
+    return tuple((start, end) for start, end in shared if start < end)
+
+
+def sum_overlap_min(span: Span, others: Iterable[Span]) -> int:
+    """Return the minutes of a period that fall within some other periods."""
+    return sum(end - start for start, end in intersect_spans([span], others))
 
 
 _OPEN_FIELD = Field(None, description="Opening time.", examples=["09:00"])

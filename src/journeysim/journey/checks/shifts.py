@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 
-from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, parse_day_terms
+from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import describe_dates, describe_weekdays, format_weekdays_key
 from journeysim.journey.checks.duties import list_duties
 from journeysim.journey.checks.own_shifts import (
@@ -16,7 +16,7 @@ from journeysim.journey.checks.own_shifts import (
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.schema.servers import RosterFile
-from journeysim.journey.schema.shift_work import Shift
+from journeysim.journey.schema.shift_work import Employee, Shift, to_day_keys
 from journeysim.journey.yaml.document import Loc
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY
@@ -108,6 +108,43 @@ def _iter_adjacent_hours(journey: Journey, day: date) -> Iterator[tuple[int, int
     for number in (-1, 0, 1):
         if hours := journey.hours_on(day + number * _DAY):
             yield hours.open_min + number * MINUTES_PER_DAY, hours.close_min + number * MINUTES_PER_DAY
+
+
+def warn_of_unused_contracts(checker: MapChecker) -> None:
+    """Warn about each group with contracted hours that the opening hours of a usual week cannot use."""
+    journey = checker.journey
+    own = list_groups_with_own_shifts(journey)
+    for group_name, group in journey.staff.items():
+        is_spread = group.follows_contracts(journey.calendar, REFERENCE_WEEK[0])
+        unused = [
+            f"{name} {hours:g}"
+            for name, employee in (group.people or {}).items()
+            if (hours := _compute_unusable_hours(journey, employee, is_spread=is_spread)) > 0
+        ]
+        if unused and (is_spread or group_name not in own):
+            checker.warn(
+                ("staff", group_name, "people"),
+                gettext_noop(
+                    "these contracts are paid in full, but their hours do not all fit into the opening hours"
+                ),
+                lazy_format("unused hours a week: {}", ", ".join(unused)),
+                gettext_noop("to use them, open for longer or plan shifts; to pay less, lower the contracts"),
+            )
+
+
+def _compute_unusable_hours(journey: Journey, employee: Employee, *, is_spread: bool) -> float:
+    """Return the hours of a contract that fit into no day or, if they are spread evenly, not into theirs."""
+    calendar, contract_min = journey.calendar, 60 * employee.hours
+    days = [day for day in calendar.open_weekdays if employee.can_work_on(calendar, day)]
+    if not days and not all(map(is_weekday_term, parse_day_terms(", ".join(to_day_keys(employee.on))))):
+        return 0.0  # an employee who works on certain dates has no usual week
+    daily_min = contract_min / len(days) if is_spread and days else contract_min
+    usable_min = sum(
+        min(daily_min, employee.compute_workable_min(calendar, day, hours))
+        for day in days
+        if (hours := journey.hours_on(day))
+    )
+    return round((contract_min - usable_min) / 60, 2)
 
 
 def warn_of_untouched_files(checker: MapChecker) -> None:

@@ -541,9 +541,14 @@ class StaffGroup(StrictModel):
             )
         if self.count is not None and not self.replaced_shifts:
             return shifts
-        if self.people is not None and hours is not None and not self.is_planned(calendar, day):
+        if self.people and hours is not None and self.follows_contracts(calendar, day):
             shifts = build_contract_shifts(self.people, calendar, day, hours)
         return adjust_shift_headcount(shifts, self._count_extra_staff(calendar, day))
+
+    def follows_contracts(self, calendar: Calendar, day: date) -> bool:
+        """Return whether the shifts in the calendar week of a date are derived from contracts."""
+        has_count = self._named_table or (self.count is not None and not self.replaced_shifts)
+        return bool(self.people) and not has_count and not self.is_planned(calendar, day)
 
     @property
     def _named_table(self) -> RosterTable | None:

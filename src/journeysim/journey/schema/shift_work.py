@@ -28,7 +28,9 @@ from journeysim.journey.calendar.days import (
     TimeSpan,
     format_span,
     get_value_for_date,
+    intersect_spans,
     parse_span,
+    sum_overlap_min,
 )
 from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
@@ -113,7 +115,7 @@ class WorkRules(StrictModel):
 class Employee(StrictModel):
     """A named employee's contracted hours, availability and additional roles."""
 
-    hours: WeekHours = Field(description="Paid hours per week.", examples=[37.5])
+    hours: WeekHours = Field(description="Hours per week, paid in full even if unused.", examples=[37.5])
     on: DaysOfWork = Field(
         "every day",
         description="Days and times when the employee is available. Default: every day.",
@@ -142,6 +144,13 @@ class Employee(StrictModel):
             window: Span | None = get_value_for_date(self.on, calendar, day)
             return window or _DAY_OFF
         return _ALL_DAY if any(calendar.holds(key, day) for key in to_day_keys(self.on)) else _DAY_OFF
+
+    def compute_workable_min(self, calendar: Calendar, day: date, hours: OpeningHours) -> int:
+        """Return the longest time that the employee can work within a date's opening hours."""
+        window = self.window_on(calendar, day)
+        open_min = sum_overlap_min(window, hours.spans)
+        break_min = max(get_required_break_min(open_min) - sum_overlap_min(window, hours.pauses), 0)
+        return open_min - break_min
 
 
 def get_required_break_min(worked_min: float) -> int:
@@ -298,9 +307,7 @@ def build_contract_shifts(
         begin, end = max(begin, hours.open_min), min(end, hours.close_min)
         if begin >= end:
             continue
-        closed_min = sum(
-            max(min(opens, end) - max(closes, begin), 0) for (_, closes), (opens, _) in pairwise(hours.spans)
-        )
+        closed_min = sum_overlap_min((begin, end), hours.pauses)
         workdays = sum(employee.can_work_on(calendar, weekday) for weekday in calendar.open_weekdays)
         paid_min = min(60 * employee.hours / max(workdays, 1), end - begin - closed_min)
         break_min = get_required_break_min(paid_min)
@@ -354,11 +361,12 @@ def count_on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: Ope
         for start, end in hours.spans if shift.hours is None else (shift.times(hours),):
             changes[start] += number
             changes[end] -= number
-    for _, (begin, until) in stagger_breaks(list_break_requests(shifts, people, hours)):
-        changes[begin] -= 1
-        changes[until] += 1
+    for index, pause in stagger_breaks(list_break_requests(shifts, people, hours)):
+        # A break taken while the branch is closed must not be subtracted twice.
+        for begin, until in intersect_spans([pause], hours.spans) if shifts[index].hours is None else [pause]:
+            changes[begin] -= 1
+            changes[until] += 1
     minutes = sorted(minute for minute, change in changes.items() if change)
-    # A break taken while the branch is closed must not be subtracted twice.
     counts = (max(count, 0) for count in accumulate(changes[minute] for minute in minutes))
     return tuple(zip(minutes, counts, strict=True))
 

@@ -1,0 +1,144 @@
+"""Opening for longer never lowers the same people's wages, and contracts are paid in full."""
+
+from __future__ import annotations
+
+import random
+from datetime import date, timedelta
+
+import pytest
+
+import journeysim
+from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
+from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
+from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_weekly_paid_hours
+
+DAYS = [date(2027, 1, 4) + timedelta(days=number) for number in range(21)]
+ALL_DAY, LUNCH = "09:00-17:00", "09:00-12:00, 13:00-17:00"
+EVER_LONGER = [
+    "closed", "09:00-12:00", "09:00-11:30, 14:00-16:00", LUNCH, "09:00-12:00, 12:45-17:00",
+    "09:00-12:00, 12:15-17:00", ALL_DAY, "08:00-19:00",
+]  # fmt: skip
+SATURDAY = {"hours.sat": "09:00-12:00"}
+CONTRACTS = {"people": {"Anna": 37.5, "Ben": 19}}
+MORNINGS = {"people": "Anna", "on": "mon-fri", "hours": "09:00-13:00"}
+
+
+def make_map(tellers, hours=ALL_DAY):
+    return {
+        "journey": "Branch",
+        "day_types": {"holiday": "2027-01-13"},
+        "hours": hours if isinstance(hours, dict) else {"mon-fri": hours},
+        "arrivals": "2 per hour",
+        "staff": {"tellers": {"cost_per_hour": 1, **tellers}},
+        "touchpoints": {"counter": {"served_by": "tellers", "service_time": {"constant": "1 s"}}},
+    }
+
+
+def load(journey, *changes, **settings):
+    options = {"Today": {}} | {f"Option {n}": {"set": each} for n, each in enumerate(changes)}
+    return journeysim.load_scenario({"scenario": "Hours", "journey": journey, "options": options, **settings})
+
+
+def list_weekly_wages(journey, *changes):
+    return [
+        round(sum(compute_daily_staff_cost(option.journey, day).get("tellers", 0) for day in DAYS) / 3, 3)
+        for option in load(journey, *changes).options
+    ]
+
+
+def draw_staff(luck):
+    def draw_shift(people):
+        times = luck.choice([{}, {"hours": ALL_DAY}, {"hours": "10:30-18:00"}])
+        pause = luck.choice([{}, *({"break": n, "between": "11:30-14:30"} for n in ("30 min", "1 h"))])
+        return {"people": people, "on": luck.choice(["mon-fri", "every day"]), **times, **pause}
+
+    people = {"Anna": luck.randint(10, 45), "Ben": {"hours": luck.randint(8, 30), "on": "mon-wed"}}
+    rosters = [
+        {"count": {"08:00": 2, "12:30": 3}},
+        {"shifts": {"one": draw_shift(3), "two": draw_shift(1)}},
+        {"shifts": {"one": draw_shift(2)}, "count": 1},
+        {"people": people},
+        {"people": people, "count": 1},
+        {"people": people, "shifts": {"one": draw_shift("Anna"), "two": draw_shift(1)}},
+    ]
+    return luck.choice(rosters) | luck.choice([{}, {"more": 1}, {"absent": {"tue": 1}}])
+
+
+@pytest.mark.parametrize("seed", range(16))
+def test_opening_for_longer_never_lowers_wages(seed):
+    luck = random.Random(seed)
+    levels, ladder = {"mon-thu": luck.randint(1, 3), "fri": 0, "sat": 0, "holiday": 0}, []
+    for _ in range(6):
+        ladder.append({days: EVER_LONGER[level] for days, level in levels.items()})
+        days = luck.choice(["mon-thu", "mon-thu", *levels])
+        levels[days] = min(levels[days] + luck.randint(1, 2), len(EVER_LONGER) - 1)
+    written = luck.randrange(len(ladder))
+    journey = make_map(draw_staff(luck), ladder[written])
+    today, *wages = list_weekly_wages(journey, *({"hours": hours} for hours in ladder))
+    assert wages == sorted(wages)
+    assert wages[written] == today
+
+
+def test_change_of_hours_cuts_only_the_paid_time_that_it_closes():
+    journey = make_map({"shifts": {"full": {"people": 3, "on": "mon-fri", "hours": ALL_DAY}}}, LUNCH)
+    saturday = SATURDAY | {"staff.tellers.shifts.saturday": {"people": 3, "on": "sat"}}
+    long_lunch = {"hours.fri": "09:00-12:00, 14:00-17:00"}
+    assert list_weekly_wages(journey, saturday, long_lunch) == [120, 129, 117]
+
+
+def test_short_closure_counts_towards_a_break():
+    shift = {"people": 2, "on": "mon-fri", "break": "1 h", "between": "11:30-14:30"}
+    journey = make_map({"shifts": {"full": shift, "paid": MORNINGS}}, LUNCH)
+    assert list_weekly_wages(journey, {"hours.mon-fri": "09:00-12:00, 12:45-17:00"}) == [90, 90]
+
+
+@pytest.mark.parametrize("roster", [{}, {"count": 1}, {"shifts": {"early": MORNINGS}}])
+def test_contracts_are_paid_in_full_whatever_the_hours(roster):
+    closed = [{f"hours.{days}": "closed"} for days in ("fri", "holiday", "2027-01-11..2027-01-17")]
+    wages = list_weekly_wages(make_map(CONTRACTS | roster), SATURDAY, {"hours.mon-fri": LUNCH}, *closed)
+    assert set(wages) == {56.5}
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "extra"),
+    [
+        ("people.Ben", 21, 2),
+        ("more", 1, 37.5),
+        ("more", -1, -37.5),
+        ("people.Eva", {"hours": 30, "on": "2027-01-11..2027-01-15"}, 10),
+        ("shifts.long", {"people": "Ben", "on": "mon-fri"}, 21),
+    ],
+)
+def test_other_contracts_and_longer_shifts_change_wages(key, value, extra):
+    assert list_weekly_wages(make_map(CONTRACTS), {f"staff.tellers.{key}": value}) == [56.5, 56.5 + extra]
+
+
+@pytest.mark.slow
+def test_notes_and_weekly_hours_agree_that_closing_cuts_no_contract():
+    changes = {"hours.mon-fri": "09:00-12:00"}, {"hours.2027-01-11..2027-01-17": "closed"}
+    today, *options = load(make_map(CONTRACTS), *changes).options
+    for option in options:
+        assert not suggest_closure_pay_line(option, today)
+        assert "fewer_paid_hours" not in repr(find_worse_staff_terms(today, option))
+        assert compute_weekly_paid_hours(option.journey, DAYS[:7]) == {"tellers": 56.5}
+
+
+def test_check_names_the_hours_that_do_not_fit():
+    def list_unused(hours):
+        warnings = journeysim.load_journey(make_map(CONTRACTS, hours)).warnings
+        return [each.found for each in warnings if "paid in full" in each.problem]
+
+    assert list_unused(ALL_DAY) == []
+    assert list_unused(LUNCH) == ["unused hours a week: Anna 2.5"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["compiled", "simpy"])
+def test_unused_hours_count_in_cost_but_not_in_utilisation(engine):
+    journey = make_map({"people": {"Anna": 15}}, "09:00-12:00")
+    scenario = load(journey, {"staff.tellers.people.Anna": 40}, replications=2, days=5)
+    result = journeysim.run(scenario, jobs=1, steps=False, engine=engine)
+    today, more = (option.metrics for option in result.options)
+    assert more["staff_cost_per_day"].mean == pytest.approx(8, abs=0.01)
+    assert more["utilisation"].mean == today["utilisation"].mean
+    assert "unplanned_hours" not in str(result.recommendation)
