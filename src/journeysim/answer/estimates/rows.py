@@ -283,6 +283,8 @@ def _follows_base(card: Scorecard, option: OptionResult, row: Row) -> bool:
     For example, fewer customers tell fewer bad stories, and courtesy calls lower the mean wait.
     """
     key = row.key
+    if key.metric == SUCCESS_RATE and card.is_misjudged(option, key):
+        return True
     if key.metric in (SUCCESS_RATE, DAYS_TO_SUCCESS):
         has_other_mix = key.metric == SUCCESS_RATE or len(card.needs) > 1
         return key.of_all and has_other_mix and card.changes_number_of_cases(option)
