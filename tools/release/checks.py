@@ -24,6 +24,7 @@ _SAMPLED_TESTS = f"{_PYTEST} -m 'claims and not night'"
 _LAWS = "tests/theory/test_*laws.py"
 _CHANGE_TRIALS = f"JOURNEYSIM_CHANGE_TRIALS=3000 JOURNEYSIM_CHANGE_SEED={read_seed()}"
 _FIGURE_SCENARIOS = f"JOURNEYSIM_FIGURE_SCENARIOS=all JOURNEYSIM_FIGURE_SEED={read_seed()}"
+_YEAR_TRIALS = f"JOURNEYSIM_YEAR_TRIALS=400 JOURNEYSIM_YEAR_SEED={read_seed()}"
 _PAIRS = "tests/combinations"
 # The runs of an earlier check would be resumed, although the code may have changed since.
 _ANSWERS = f"rm -rf {LOGS_FOLDER}/runs && {_PYTHON} tools/answers.py --runs {LOGS_FOLDER}/runs"
@@ -39,6 +40,7 @@ RELEASE_CHECKS = (
     Check("laws", f"{_SAMPLED_TESTS} {_LAWS}"),
     Check("changes", f"{_CHANGE_TRIALS} {_PYTEST} tests/property/test_change_laws.py"),
     Check("figures", f"{_FIGURE_SCENARIOS} {_PYTEST} tests/property/test_figure_laws.py"),
+    Check("year", f"{_YEAR_TRIALS} {_PYTEST} tests/property/test_year_law.py"),
     # This half of the benchmark runs both versions on the same core at once, so other work does not bias it.
     Check("cpu", f"{_PYTHON} -m bench.precision --only-cpu"),
     Check("answers", f"{_ANSWERS} {_SAMPLED_SCENARIOS} --seeds 1 2"),

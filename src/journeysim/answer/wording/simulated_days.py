@@ -1,0 +1,29 @@
+"""The words by which a verdict admits that the simulated days are not typical of the year."""
+
+from __future__ import annotations
+
+from journeysim.answer.wording.sentences import TechnicalNote
+from journeysim.language import _, join_sentences
+from journeysim.scenario.scenario import Scenario
+from journeysim.scenario.typical_days import has_untypical_days
+
+
+def describe_day_limit(*scenarios: Scenario) -> str:
+    """Return the sentence that limits a verdict to the simulated days, or nothing if they are typical."""
+    return _("This holds for the simulated days only.") if any(map(has_untypical_days, scenarios)) else ""
+
+
+def add_day_limit(text: str, limit: str) -> str:
+    """Return a verdict with the sentence from `describe_day_limit`, unless it has it already."""
+    if limit in text:
+        return text
+    whole = join_sentences([text, limit])
+    return (
+        TechnicalNote(whole, add_day_limit(text.finding, limit)) if isinstance(text, TechnicalNote) else whole
+    )
+
+
+def limit_headline(verdict: str, scenario: Scenario) -> str:
+    """Return a verdict of a few words, limited to the simulated days if they are not typical."""
+    template = _("{verdict}, for the simulated days") if has_untypical_days(scenario) else "{verdict}"
+    return template.format(verdict=verdict)

@@ -1,0 +1,149 @@
+"""A short run's yearly costs and income are those of a simulated year, or it says that they may not be.
+
+They must agree within 10% or chance, on random maps with holidays, peaks, dated options and backlogs.
+`JOURNEYSIM_YEAR_TRIALS` sets the number of trials, and `JOURNEYSIM_YEAR_SEED` the seed. A trial depends only
+on the seed and its number, so `-k` repeats it.
+"""
+
+import os
+from datetime import date, timedelta
+from math import hypot, sqrt
+from random import Random
+from statistics import fmean, stdev
+
+import pytest
+
+import journeysim
+from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.typical_days import count_days_to_simulate, has_untypical_days
+from journeysim.utils.files import to_yaml
+
+pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+
+SEED = int(os.environ.get("JOURNEYSIM_YEAR_SEED", "0"))
+TRIALS = int(os.environ.get("JOURNEYSIM_YEAR_TRIALS", "6"))
+FIGURES = ("extra_cost_per_year", "extra_value_per_year")
+HOURS = "09:00-13:00"
+UNSHOWN = 700
+"""A yearly amount that the answer may omit as slight: about 1% of the tellers' wages."""
+
+
+def draw_dates(random, start):
+    """Return a monthly day or a range of dates, which the run may or may not reach."""
+    first = start + timedelta(random.choice([0, 0, 7, 14, random.randrange(300)]))
+    span = f"{first}..{first + timedelta(random.choice([4, 13, 30, 90]))}"
+    return random.choice([span, span, span, "1st or after", "15th or after", "20th"])
+
+
+def draw_journey(random, start):
+    """Return a counter, after which a case ends, waits for a second visit, or becomes a file."""
+    counter = {"served_by": "tellers", "service_time": "12 min"}
+    journey = {
+        "journey": "Branch",
+        "currency": "EUR",
+        "hours": {"mon-fri": HOURS},
+        "arrivals": {"per_hour": random.choice([4, 7])},
+        "patience": "15 min",
+        "staff": {"tellers": {"count": 2, "cost_per_hour": 30}},
+        "outcomes": {"signed": {"kind": "success", "value": random.choice([0, 100, 100])}},
+        "touchpoints": {"counter": counter},
+    }
+    if random.random() < 0.6:
+        journey["country"] = random.choice(["GB", "DE", "US", "CN"])
+        journey["hours"]["holiday"] = "closed"
+    if random.random() < 0.4:
+        journey["arrivals"]["day_factor"] = {draw_dates(random, start): random.choice([0.6, 1.08, 1.5, 3])}
+    if random.random() < 0.1:
+        journey["staff"]["tellers"]["absent"] = {draw_dates(random, start): 1}
+    last = counter
+    match random.choice(["visit", "delay", "file"]):
+        case "delay":
+            counter["next"] = [{"name": "sign", "to": "sign", "after": "14 days"}]
+            last = journey["touchpoints"]["sign"] = {"served_by": "tellers", "service_time": "1 min"}
+        case "file":
+            counter["next"] = "decide"
+            journey["staff"]["clerks"] = {"count": 1, "cost_per_hour": 40}
+            last = journey["touchpoints"]["decide"] = {
+                "lane": "back",
+                "without_customer": True,
+                "served_by": "clerks",
+                "service_time": {"constant": random.choice(["6 min", "12 min", "20 min"])},
+                "starting_backlog": random.choice([5, 120]),
+            }
+    last["outcome"] = "signed"
+    return journey
+
+
+def draw_changes(random, journey, dates):
+    changes = [
+        {"staff.tellers.count": 3},
+        {"staff.tellers.more": {dates: 1}},
+        {"touchpoints.counter.service_time": "8 min"},
+        {"hours": {"sat": HOURS} | journey["hours"]},
+        {"hours": journey["hours"] | {dates: "09:00-15:00"}},
+        {"arrivals.day_factor": journey["arrivals"].get("day_factor", {}) | {dates: 2}},
+    ]
+    if ".." in dates:
+        changes.append({"hours": journey["hours"] | {dates[:10]: "closed"}})
+    if "clerks" in journey["staff"]:
+        changes += [{"staff.clerks.count": 2}, {"staff.clerks.more": {dates: 1}}] * 2
+    if "sign" in journey["touchpoints"]:
+        changes += [{"touchpoints.counter.next.sign.after": "1 day"}] * 2
+    return random.choice(changes) | (random.choice(changes) if random.random() < 0.2 else {})
+
+
+def draw_scenario(seed):
+    random = Random(seed)
+    start = date(2027, 1, 4) + timedelta(random.randrange(365))
+    journey = draw_journey(random, start)
+    plan = {"set": draw_changes(random, journey, draw_dates(random, start))}
+    return {
+        "scenario": "Year",
+        "start_date": str(start),
+        "replications": 6,
+        "journey": journey,
+        "options": {"Today": {}, "Plan": plan | random.choice([{}, {}, {"cost_per_year": 5000}])},
+    } | random.choice([{}, {}, {"days": 20}, {"days": 40}])
+
+
+def answer(data, **settings):
+    return journeysim.run(parse_scenario(to_yaml(data | settings)), jobs=1, steps=False).recommendation
+
+
+def read_figure(recommendation, metric):
+    return sum(row["cells"][1]["value"] or 0 for row in recommendation["rows"] if row["metric"] == metric)
+
+
+def list_disagreements(shorts, years):
+    """Return the figures that differ by over 10% and by more than the runs of several seeds explain."""
+    found = []
+    for metric in FIGURES:
+        short, year = ([read_figure(each, metric) for each in runs] for runs in (shorts, years))
+        error = hypot(*(stdev(each) / sqrt(len(each)) for each in (short, year) if len(each) > 1))
+        if abs(fmean(short) - fmean(year)) > max(0.1 * abs(fmean(year)), UNSHOWN) + 3 * error:
+            found.append((metric, short, year))
+    return found
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", range(TRIALS), ids="{:04}".format)
+def test_short_run_agrees_with_a_year_or_says_so(number):
+    data = draw_scenario(f"{SEED}/{number}")
+    shorts = [answer(data)]
+    if "not typical" in "".join(shorts[0]["main_notes"][:1]):
+        assert "holds for the simulated days" in shorts[0]["sentences"][-1]
+        return
+    days = count_days_to_simulate(parse_scenario(to_yaml(data)).baseline_option)
+    years = [answer(data, days=days, replications=2)]
+    for seed in (100, 200, 300):  # only a disagreement needs further runs, to tell whether it is chance
+        if not list_disagreements(shorts, years):
+            return
+        shorts += [answer(data, seed=seed + each) for each in range(3)]
+        years.append(answer(data, days=days, replications=2, seed=seed))
+    assert not list_disagreements(shorts, years), to_yaml(data)
+
+
+@pytest.mark.slow
+def test_most_runs_need_no_note():
+    scenarios = [parse_scenario(to_yaml(draw_scenario(f"0/{number}"))) for number in range(20)]
+    assert fmean(map(has_untypical_days, scenarios)) < 0.5
