@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date, timedelta
-from itertools import pairwise
 from typing import Final, Literal
 
 import numpy as np
@@ -18,15 +17,11 @@ from journeysim.answer.estimates.effects import (
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.journey.checks.own_shifts import (
-    count_staff_outside_hours,
-    list_groups_with_own_shifts,
-    sum_over_date,
-)
+from journeysim.branch.model.day_plan import plan_day
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import get_required_break_min
 from journeysim.scenario.scenario import Option
-from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
+from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time, to_ticks
 
 _TURNED_AWAY = "rejected_fraction"
 _SERVICE_LEVEL_THRESHOLD = 0.05
@@ -197,21 +192,13 @@ def _find_pay_cuts(before: Journey, after: Journey) -> Iterator[Finding]:
 
 
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
-    """Return the hours per week that each staff group is rostered, including absent staff."""
-    minutes = dict.fromkeys(_list_human_groups(journey), 0.0)
-    for day in (first + timedelta(days=number) for number in range(7 * _ROSTER_WEEKS)):
-        for name in minutes.keys() & set(list_groups_with_own_shifts(journey)):
-            minutes[name] += sum_over_date(count_staff_outside_hours(journey, name, day, with_absent=True))
-        hours = journey.hours_on(day)
-        if hours is None:
-            continue
-        for name in _list_human_groups(journey):
-            steps = journey.staff[name].roster_on(journey.calendar, day, hours, with_absent=True)
-            minutes[name] += sum(
-                count * max(min(end, hours.close_min) - max(minute, hours.open_min), 0)
-                for (minute, count), (end, _next) in pairwise([*steps, (hours.close_min, 0)])
-            )
-    return {name: total / 60 / _ROSTER_WEEKS for name, total in minutes.items()}
+    """Return the hours per week for which each group of employees is paid."""
+    plans = [plan_day(journey, first + timedelta(days=number)) for number in range(7 * _ROSTER_WEEKS)]
+    return {
+        name: sum(plan.sum_paid_ticks(index) for plan in plans if plan) / to_ticks(60) / _ROSTER_WEEKS
+        for index, (name, group) in enumerate(journey.staff.items())
+        if group.kind == "person"
+    }
 
 
 def _find_shorter_breaks(before: Journey, after: Journey) -> Iterator[Finding]:

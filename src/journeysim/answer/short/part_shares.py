@@ -8,9 +8,9 @@ from itertools import chain
 
 import numpy as np
 
-from journeysim.answer.estimates.comparable_metrics import find_open_dates
 from journeysim.answer.estimates.rows import Row, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.year import find_open_dates
 from journeysim.answer.short.replies import Reply, find_clear_options
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
