@@ -10,7 +10,10 @@ import pytest
 import journeysim
 from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
 from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
+from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_weekly_paid_hours
+from journeysim.running.execution import Execution
+from journeysim.running.older_runs import restore_former_rules
 
 DAYS = [date(2027, 1, 4) + timedelta(days=number) for number in range(21)]
 ALL_DAY, LUNCH = "09:00-17:00", "09:00-12:00, 13:00-17:00"
@@ -142,3 +145,36 @@ def test_unused_hours_count_in_cost_but_not_in_utilisation(engine):
     assert more["staff_cost_per_day"].mean == pytest.approx(8, abs=0.01)
     assert more["utilisation"].mean == today["utilisation"].mean
     assert "unplanned_hours" not in str(result.recommendation)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["2027-01-04", "2027-02-03"])
+def test_a_year_of_contracts_costs_the_same_whatever_the_holidays(start):
+    journey = make_map(CONTRACTS, {"mon-fri": ALL_DAY, "holiday": "closed"})
+    journey["day_types"] = {"holiday": "2027-02-05..2027-02-16"}
+    changes = {"staff.tellers.people.Eva": 35}, {"hours.wed": "closed"}
+    scenario = load(journey, *changes, start_date=start, days=10, replications=2, closed=["2027-06-01"])
+    card = Scorecard(journeysim.run(scenario, jobs=1, steps=False))
+    today, hire, closure = card.options
+    yearly = [
+        card.compute_running_cost(hire),
+        card.compute_running_cost(closure),
+        card.compute_total_cost(today) * card.periods_per_year,
+        card.year.options[hire.name].metrics["staff_cost_per_day"].mean * card.year.days,
+    ]
+    assert [each * 7 / 365.25 for each in yearly] == pytest.approx([35, 0, 56.5, 91.5], abs=0.01)
+
+
+@pytest.mark.slow
+def test_other_hours_are_priced_by_contracts():
+    scenario = load(make_map({"people": {"Anna": 20}}), {"hours.wed": "closed"}, days=5, replications=2)
+    card = Scorecard(journeysim.run(scenario, jobs=1, steps=False))
+    assert card.is_cost_entered(card.others[0])
+
+
+def test_an_older_run_paid_only_its_rosters():
+    scenario = restore_former_rules(load(make_map(CONTRACTS), {"hours.mon-fri": "09:00-12:00"}), 30)
+    assert compute_weekly_paid_hours(scenario.options[1].journey, DAYS[:7]) == {"tellers": 30}
+    assert "paid in full" not in str(scenario.warnings)
+    rerun = Execution().prepared(scenario)
+    assert compute_weekly_paid_hours(rerun.options[1].journey, DAYS[:7]) == {"tellers": 56.5}

@@ -9,6 +9,7 @@ from tests.support.web_shop import WEB_AND_DESK
 import journeysim
 from journeysim.answer.estimates.backlogs import find_teams
 from journeysim.branch import ExpectedVisits, list_open_days
+from journeysim.branch.cases.delays import count_calendar_days
 from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import simulate_batches
@@ -17,6 +18,7 @@ from journeysim.journey.checks.attendance import estimate_attendance
 from journeysim.journey.checks.workload import find_overloads
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
+from journeysim.running.older_runs import restore_former_rules
 
 WEEK = [date(2027, 3, 1) + timedelta(days=number) for number in range(7)]
 FILES = """
@@ -126,7 +128,12 @@ def test_a_closed_date_delays_cases_like_a_holiday(engine, changes):
     holiday = journey.set("hours", {"mon-fri": "09:00-17:00", "2027-01-06": "closed"})
     expected = pytest.approx(measure(holiday), nan_ok=True)
     assert measure(journey, closed=["2027-01-06"]) == expected
-    assert measure(journey.set("arrivals.day_factor", {"2027-01-06": 0})) == expected
+
+
+@pytest.mark.parametrize("days", ["wed", "mon-fri"])
+def test_a_day_without_arrivals_is_still_a_working_day(days):
+    changes = {"hours": {"every day": "09:00-17:00"}, "arrivals.day_factor": {days: 0}}
+    assert count_calendar_days(parse_journey(DELAYED).patched(changes), WEEK[0], 3, True) == 3
 
 
 def test_a_closed_friday_keeps_the_back_offices_saturday():
@@ -135,3 +142,11 @@ def test_a_closed_friday_keeps_the_back_offices_saturday():
     closed = load(journey, closed=["2027-01-08"]).baseline_option.journey.set("staff.tellers.count", 3)
     wednesday, thursday = (compute_daily_staff_cost(closed, date(2027, 1, day))["clerks"] for day in (6, 7))
     assert thursday - wednesday == 3 * 10 * 10
+
+
+@pytest.mark.parametrize(("results", "missed"), [(30, 40), (31, 20)])
+def test_an_older_run_keeps_the_web_users_that_it_lost(results, missed):
+    journey = parse_journey(WEB_AND_DESK).set("channels.web.out_of_hours_per_hour", 0)
+    scenario = load(journey, options={"Today": {}, "Early": {"hours.mon-fri": "10:00-14:00"}})
+    today, early = restore_former_rules(scenario, results).options
+    assert early.expected_beside(today).missed.sum() == pytest.approx(missed)

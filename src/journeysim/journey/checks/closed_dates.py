@@ -30,4 +30,4 @@ def get_actual_hours(journey: Journey, day: date) -> OpeningHours | None:
 
 def counts_as_working_day(journey: Journey, day: date) -> bool:
     """Return whether a date counts towards a delay, promise or deadline in working days."""
-    return journey.calendar.is_bank_day(day) and get_actual_hours(journey, day) is not None
+    return journey.calendar.is_bank_day(day) and day not in get_closed_dates(journey)

@@ -110,6 +110,11 @@ def _iter_adjacent_hours(journey: Journey, day: date) -> Iterator[tuple[int, int
             yield hours.open_min + number * MINUTES_PER_DAY, hours.close_min + number * MINUTES_PER_DAY
 
 
+UNUSED_CONTRACTS = gettext_noop(
+    "these contracts are paid in full, but their hours do not all fit into the opening hours"
+)
+
+
 def warn_of_unused_contracts(checker: MapChecker) -> None:
     """Warn about each group with contracted hours that the opening hours of a usual week cannot use."""
     journey = checker.journey
@@ -124,12 +129,17 @@ def warn_of_unused_contracts(checker: MapChecker) -> None:
         if unused and (is_spread or group_name not in own):
             checker.warn(
                 ("staff", group_name, "people"),
-                gettext_noop(
-                    "these contracts are paid in full, but their hours do not all fit into the opening hours"
-                ),
+                UNUSED_CONTRACTS,
                 lazy_format("unused hours a week: {}", ", ".join(unused)),
-                gettext_noop("to use them, open for longer or plan shifts; to pay less, lower the contracts"),
+                _suggest_use_of_contracts(journey, group_name),
             )
+
+
+def _suggest_use_of_contracts(journey: Journey, group: str) -> str:
+    people = (journey.staff[group].people or {}).values()
+    if any(_compute_unusable_hours(journey, each, is_spread=False) > 0 for each in people):
+        return gettext_noop("to use them, open for longer or plan shifts; to pay less, lower the contracts")
+    return gettext_noop("contracts are spread evenly over the days, and some days are too short: plan shifts")
 
 
 def _compute_unusable_hours(journey: Journey, employee: Employee, *, is_spread: bool) -> float:
