@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
@@ -10,11 +10,14 @@ from functools import partial
 import numpy as np
 
 from journeysim.branch.model.day_plan import compute_daily_staff_cost, is_open, plan_day
+from journeysim.journey.checks.workload import compute_work_by_touchpoint, list_arrival_sources
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import split_path
+from journeysim.scenario.questions import read_questions
 from journeysim.scenario.scenario import Option, Scenario
+from journeysim.scenario.shared_changes import list_shared_changes
 from journeysim.scenario.special_days import list_dated_terms
 from journeysim.scenario.year import (
-    alters_demand,
     count_changed_days,
     has_short_roster,
     list_run_days,
@@ -23,7 +26,7 @@ from journeysim.scenario.year import (
     sum_rostered_ticks,
 )
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import FloatArray
+from journeysim.utils.units import TICKS_PER_MINUTE, FloatArray
 
 _DailyAmount = Callable[[date], float]
 
@@ -35,6 +38,10 @@ _BACKLOG_TOLERANCE = 0.01
 """The same for the load of a team with files, whose backlog is the small difference of two large amounts."""
 _SLIGHT_EXCESS = 0.02
 """The share of all demand by which peaks may be misjudged if an option's money hardly depends on them."""
+_SLIGHT_PEAK = 0.2
+"""The share by which the busiest simulated day may then fall short of the year's."""
+_LIGHT_MEAN_LOAD, _LIGHT_PEAK_LOAD = 0.25, 0.5
+"""Assumption: staff lose hardly any business below these busy shares of an average and of their worst day."""
 
 
 @dataclass(frozen=True)
@@ -53,10 +60,10 @@ class _DaySample:
         """Return whether an amount is 0 on another share of the days in the run than in the year."""
         return self.misses_mean(lambda day: float(not amount(day)))
 
-    def misses_peak(self, amount: _DailyAmount) -> bool:
+    def misses_peak(self, amount: _DailyAmount, tolerance: float) -> bool:
         """Return whether an amount has another maximum in the run than in the year."""
         run, year = self._measure(amount)
-        return not np.isclose(run.max(), year.max(), rtol=_TOLERANCE)
+        return not np.isclose(run.max(), year.max(), rtol=tolerance)
 
     def misses_excess(self, amount: _DailyAmount, slight_share: float) -> bool:
         """Return whether the run misjudges by how much an amount exceeds some level.
@@ -79,10 +86,31 @@ def count_days_to_simulate(baseline: Option) -> int:
 
 
 def has_untypical_days(scenario: Scenario) -> bool:
-    """Return whether simulating the whole year could change a scenario's yearly figures by over 10%."""
+    """Return whether simulating the whole year could change a scenario's yearly figures by over 10%.
+
+    A target is judged on the simulated days, so these must also give each option's dates their due weight.
+    """
+    if overweights_dates(scenario) and _has_daily_target(scenario):
+        return True
     baseline = scenario.baseline_option
     judged = [each for each in scenario.options if each is not baseline] or [baseline]
     return any(_is_untypical(each, baseline) for each in judged)
+
+
+def overweights_dates(scenario: Scenario) -> bool:
+    """Return whether an option acts on a clearly larger share of the simulated days than of the year."""
+    baseline = scenario.baseline_option
+    for option in scenario.options:
+        if changed := count_changed_days(option, baseline):
+            in_year, in_run = changed
+            year, run = list_year_days(option, baseline), list_run_days(option, baseline)
+            if in_year / len(year) < (1 - _TOLERANCE) * in_run / len(run):
+                return True
+    return False
+
+
+def _has_daily_target(scenario: Scenario) -> bool:
+    return any(each.direction and not each.is_of_whole_options for each in read_questions(scenario))
 
 
 def repeats_special_days(scenario: Scenario) -> bool:
@@ -91,8 +119,19 @@ def repeats_special_days(scenario: Scenario) -> bool:
     if baseline.year is None:
         return False
     has_dated_demand = any(place[0] == "arrivals" for place, _term in list_dated_terms(baseline.journey))
-    is_altered = alters_demand(scenario) and not has_dated_demand
+    is_altered = _reshapes_day(scenario) and not has_dated_demand
     return is_altered or any(has_short_roster(each, baseline) for each in scenario.options)
+
+
+def _reshapes_day(scenario: Scenario) -> bool:
+    """Return whether a scenario changes at what time of day customers come, and not just how many do."""
+    for written, value in list_shared_changes(scenario.settings):
+        match split_path(written):
+            case ["queues", _, "start_with", *_] | ["arrivals", "counts", *_] | ["arrivals", "per_hour", _]:
+                return True
+            case ["arrivals", "per_hour"] if isinstance(value, Mapping):
+                return True
+    return False
 
 
 def has_income(option: Option) -> bool:
@@ -124,20 +163,47 @@ def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator
     yield acting.misses_mean(compute_extra_wages)
     yield acting.misses_mean(lambda day: round(_count_arrivals(after, day) - _count_arrivals(before, day), 6))
 
-    # Income and overtime can come from a few busy days alone, unlike wages.
     earns = has_income(option) or has_income(baseline)
-    is_mostly_wages = not earns and (option is baseline or any(map(compute_extra_wages, acting.run)))
-    slight_share = _SLIGHT_EXCESS if is_mostly_wages else 0.0
     for journey in (before, after):
-        arrivals = partial(_count_arrivals, journey)
-        yield acting.misses_peak(arrivals) or acting.misses_excess(arrivals, slight_share)
-        for point in (each for each in journey.touchpoints.values() if each.queue):
-            load = partial(_compute_load, journey, journey.lines_of(point))
-            yield acting.misses_excess(load, slight_share)
-            if earns:
-                yield acting.misses_mean(load, _INCOME_TOLERANCE) or acting.misses_zeros(load)
-            if point.without_customer:  # files outlast the days on which an option acts
-                yield whole.misses_mean(load, _BACKLOG_TOLERANCE if earns else _TOLERANCE)
+        yield from _check_demand(journey, acting, whole, earns=earns)
+
+
+def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, earns: bool) -> Iterator[bool]:
+    """Yield the checks of one map's arrivals and of the load on its staff."""
+    points = [each for each in journey.touchpoints.values() if each.queue]
+    is_light = all(_is_lightly_loaded(journey, journey.lines_of(each), whole) for each in points)
+    is_tight = earns and not is_light  # busy staff can lose income on a few days alone
+    slight_share, peak_tolerance = (0.0, _TOLERANCE) if is_tight else (_SLIGHT_EXCESS, _SLIGHT_PEAK)
+    arrivals = partial(_count_arrivals, journey)
+    yield acting.misses_peak(arrivals, peak_tolerance) or acting.misses_excess(arrivals, slight_share)
+    for point in points:
+        load = partial(_compute_load, journey, journey.lines_of(point))
+        yield acting.misses_mean(load) if is_light else acting.misses_excess(load, slight_share)
+        yield earns and acting.misses_zeros(load)
+        yield is_tight and acting.misses_mean(load, _INCOME_TOLERANCE)
+        if point.without_customer:  # files outlast the days on which an option acts
+            yield whole.misses_mean(load, _BACKLOG_TOLERANCE if is_tight else _TOLERANCE)
+
+
+def _is_lightly_loaded(journey: Journey, queues: Sequence[str], days: _DaySample) -> bool:
+    """Return whether the staff of some queues stay far below their capacity throughout the year."""
+    loads = np.array([_compute_load(journey, queues, day) for day in days.year])
+    peak = _estimate_busy_share(journey, queues, days.year[int(loads.argmax())])
+    return bool(peak < _LIGHT_PEAK_LOAD and peak * loads.mean() < _LIGHT_MEAN_LOAD * loads.max())
+
+
+def _estimate_busy_share(journey: Journey, queues: Sequence[str], day: date) -> float:
+    """Return how busy the staff of some queues would be on a date if nobody shared any of their work."""
+    hours, ticks = journey.hours_on(day), max(sum_rostered_ticks(journey, queue, day) for queue in queues)
+    if hours is None or not ticks:
+        return np.inf
+    served = {queue for name in journey.groups_serving(queues) for queue in journey.staff[name].serves}
+    steps = [name for name, point in journey.touchpoints.items() if served & {*journey.lines_of(point)}]
+    minutes = 0.0
+    for source in list_arrival_sources(journey, day):
+        work = compute_work_by_touchpoint(journey, source.mix, source.start)
+        minutes += source.count_per_day(hours) * sum(work[step] for step in steps)
+    return minutes * TICKS_PER_MINUTE / ticks
 
 
 def _count_arrivals(journey: Journey, day: date) -> float:

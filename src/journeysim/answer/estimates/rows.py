@@ -29,7 +29,7 @@ from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_differences
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
-from journeysim.answer.estimates.workloads import MIN_FREED_SHARE, STAFF_MINUTES, Workload
+from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.effects import find_option_effect
@@ -317,7 +317,7 @@ def _read_work(card: Scorecard) -> Iterator[Row]:
 def _read_workload(card: Scorecard, works: Mapping[str, Workload], reach: float) -> Row:
     """Return a step's volume, or a group's hours or, if its roster grows or shrinks, its busy time."""
     first = next(iter(works.values()))
-    is_resized = any(MIN_FREED_SHARE <= each.rostered_hours.relative_change < 1 for each in works.values())
+    is_resized = any(each.is_resized for each in works.values())
     if first.kind == "step":
         key, quantity, tested = (
             ("touchpoint", first.name, VOLUME),

@@ -5,12 +5,16 @@ from __future__ import annotations
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.language import _, join_sentences
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.typical_days import has_untypical_days
+from journeysim.scenario.typical_days import has_untypical_days, overweights_dates
 
 
-def describe_day_limit(*scenarios: Scenario) -> str:
-    """Return the sentence that limits a verdict to the simulated days, or nothing if they are typical."""
-    return _("This holds for the simulated days only.") if any(map(has_untypical_days, scenarios)) else ""
+def describe_day_limit(*scenarios: Scenario, is_daily: bool = False) -> str:
+    """Return the sentence that limits a verdict to the simulated days, or nothing if they are typical.
+
+    ``is_daily`` says that the verdict rests on a figure of those days, such as a wait, and not of the year.
+    """
+    is_limited = any(has_untypical_days(each) or (is_daily and overweights_dates(each)) for each in scenarios)
+    return _("This holds for the simulated days only.") if is_limited else ""
 
 
 def add_day_limit(text: str, limit: str) -> str:
