@@ -57,6 +57,7 @@ def index_facts(findings):
         pytest.param("market: {customers: 3000, months: 1, warm_up_months: 1}", marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.usefixtures("once_without_long_horizon")
 def test_question_about_the_phone_does_not_lead_with_card_orders(settings):
     table = build_headline_table(simulate(PHONE_AND_CARDS, "{set: {staff.agents.count: 3}}", settings))
     metrics = [column.key.metric for column in table.columns if column.key]

@@ -96,6 +96,7 @@ def approx(expected):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("once_without_long_horizon")
 def test_answer_names_the_step_with_its_volume_and_hours(compare):
     facts = index_facts(decide(compare("Free")).reasons)["step_changes_most"]
     assert facts["name"] == "check"

@@ -129,10 +129,10 @@ def test_help_for_a_month_shows_busy_time_and_mentions_no_absent_outcomes():
 
 
 @pytest.mark.slow
-def test_missed_dates_get_one_hint():
+def test_missed_dates_can_be_reached_by_a_year_or_a_later_start():
     notes = "".join(build_short_answer(journeysim.run(load("", HELP), jobs=1)).notes)
     assert "days: 261" in notes
-    assert "start_date" not in notes
+    assert "start_date: 2027-12-01" in notes
 
 
 @pytest.mark.slow
