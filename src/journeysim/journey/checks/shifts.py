@@ -127,19 +127,20 @@ def warn_of_unused_contracts(checker: MapChecker) -> None:
             if (hours := _compute_unusable_hours(journey, employee, is_spread=is_spread)) > 0
         ]
         if unused and (is_spread or group_name not in own):
+            people = (group.people or {}).values()
+            is_week_short = any(
+                _compute_unusable_hours(journey, each, is_spread=False) > 0 for each in people
+            )
             checker.warn(
                 ("staff", group_name, "people"),
                 UNUSED_CONTRACTS,
                 lazy_format("unused hours a week: {}", ", ".join(unused)),
-                _suggest_use_of_contracts(journey, group_name),
+                gettext_noop("to use them, open for longer or plan shifts; to pay less, lower the contracts")
+                if is_week_short
+                else gettext_noop(
+                    "contracts are spread evenly over the days, and some days are too short: plan shifts"
+                ),
             )
-
-
-def _suggest_use_of_contracts(journey: Journey, group: str) -> str:
-    people = (journey.staff[group].people or {}).values()
-    if any(_compute_unusable_hours(journey, each, is_spread=False) > 0 for each in people):
-        return gettext_noop("to use them, open for longer or plan shifts; to pay less, lower the contracts")
-    return gettext_noop("contracts are spread evenly over the days, and some days are too short: plan shifts")
 
 
 def _compute_unusable_hours(journey: Journey, employee: Employee, *, is_spread: bool) -> float:
