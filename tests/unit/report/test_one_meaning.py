@@ -335,7 +335,7 @@ def test_the_report_keeps_the_answers_bases_if_an_option_spares_people_the_queue
     report = report_html(result)
     wait = re.search(r"the baseline\):\D*([\d.]+)", report)[1]
     assert float(wait) == round(result["Today"]["wait_all_mean_min"], len(wait.partition(".")[2]))
-    assert f"({1 - result[OPTION]['service_level']:.0%} over the whole day)" in report
+    assert f"that share falls to {1 - result[OPTION]['service_level']:.0%}" in report
 
 
 def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_lesson(permits, permit_explorer):

@@ -101,6 +101,10 @@ def lay_out_lines(
     def locate(line: Series) -> int:
         return max(line.values, key=line.values.__getitem__ if marks_peaks else None)
 
+    def describe(line: Series) -> str:
+        low, high = (format_level(round(end(line.values.values()), 1)) for end in (min, max))
+        return f"{line.name} {line.label or f'{low}–{high}{unit}'}"
+
     marked = sorted((line for line in series if line.label), key=lambda line: -line.values[locate(line)])
     heights = [y(line.values[locate(line)]) for line in marked]
     # Within the plot, the highest value goes above its line and the others below theirs.
@@ -112,10 +116,8 @@ def lay_out_lines(
         title=title,
         alt=_("{subject}: {text}").format(
             subject=title if marks_peaks else f"{title} ({ticks.get(max(positions), x_title)})",
-            text=_("; ").join(f"{line.name} {line.label}" for line in marked),
-        )
-        if marked
-        else title,
+            text=_("; ").join(describe(line) for line in marked or series if line.values),
+        ),
         paths=tuple((line.style, trace(line)) for line in series),
         levels=tuple(Tick(y(level), format_level(level).replace("-", "−") + unit) for level in levels),
         ticks=tuple(Tick(x(at), text, bool(rank % every)) for rank, (at, text) in enumerate(ticks.items())),
