@@ -157,7 +157,7 @@ def test_every_test_runs_once_in_ci_the_release_check_or_the_night():
         file.write_text(TESTS_OF_EACH_KIND)
     in_ci = re.findall(r'^test(?:-slow)?:.*\n.*(-m ".*")', (ROOT / "Makefile").read_text(), re.MULTILINE)
     ci = [test for markers in in_ci for test in collect(f"{shlex.quote(sys.executable)} -m pytest {markers}")]
-    partly_in_ci = "changes", "figures"
+    partly_in_ci = "changes", "figures", "year"
     unrepeated = [check for check in RELEASE_CHECKS if check.name not in partly_in_ci]
     release, night = (
         [test for check in each if "-m pytest" in check.command for test in collect(check.command)]
