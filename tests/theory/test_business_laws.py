@@ -212,3 +212,46 @@ def test_frequent_use_of_an_app_is_not_priced_like_visits():
     app = {"arrivals": "40 per hour", "staff": {}, "touchpoints": {"desk": APP | {"failure_rate": 0.1}}}
     result = run_bank({"Mended": {FAILS: 0}}, app)
     assert 1 < result["Mended"]["margin_per_year"] / result["Today"]["margin_per_year"] < 1.11
+
+
+TELLER, SHAKY_APP = {"staff.tellers.count": 3}, {"touchpoints.use.failure_rate": 0.1}
+AT_THE_DESK = {
+    "more tellers": TELLER,
+    "failures": {FAILS: 0.3},
+    "a failing form the day before": start_with_form(later("desk"), failure_rate=0.5),
+}
+
+
+@cache
+def run_beside_an_app():
+    """Customers use the app five times for each visit, or about 42 times a year."""
+    journey = IMPATIENT | {
+        "arrivals": "24 per hour",
+        "needs": {"cash": {"share": 1 / 6, "start": "desk"}, "use": {"share": 5 / 6, "start": "use"}},
+        "touchpoints": {"desk": DESK, "use": APP},
+    }
+    moved = TELLER | {"needs.cash.share": 1 / 12, "needs.use.share": 11 / 12}
+    options = {"app": SHAKY_APP, "both": TELLER | SHAKY_APP, "moved": moved}
+    return run_bank(AT_THE_DESK | options, journey)
+
+
+def measure_beside_an_app(option, metric="npv_from_served"):
+    return run_beside_an_app()[option][metric] - run_beside_an_app()["Today"][metric]
+
+
+def test_listing_a_busy_app_does_not_devalue_the_desk():
+    found = {name: measure_beside_an_app(name) for name in AT_THE_DESK}
+    assert found == pytest.approx(measure_business(AT_THE_DESK, IMPATIENT), rel=0.15)
+
+
+def test_an_app_beside_the_desk_keeps_its_own_lower_price():
+    assert measure_beside_an_app("app") == pytest.approx(-5 * 18_000 * 14 / 48, rel=0.15)
+    # The NPVs do not add up, because over three years each change alters whom the other one reaches.
+    app, desk, both = (
+        measure_beside_an_app(name, "margin_per_year") for name in ("app", "more tellers", "both")
+    )
+    assert both - app == pytest.approx(desk, rel=0.05)
+
+
+def test_moving_cases_to_a_busy_app_loses_no_business():
+    assert measure_beside_an_app("moved") == pytest.approx(measure_beside_an_app("more tellers"), rel=0.1)

@@ -1,0 +1,68 @@
+"""Which of a bank's cases are self-service, so that their number does not cheapen the others.
+
+A mix counts the cases that can earn margin. Its last three axes are `BEGUN` and `SERVED`, `STAFFED` and
+`SELF_SERVICE`, and the segments.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+
+from journeysim.experience.perception import SELF_SERVICE_CHANNELS
+from journeysim.journey.checks.outcomes import flag_valued_needs
+from journeysim.journey.checks.routes import compute_case_steps
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import Touchpoint
+from journeysim.utils.identity_key import cache_by_identity
+from journeysim.utils.units import BoolArray, FloatArray, IntArray
+
+BEGUN, SERVED = 0, 1
+STAFFED, SELF_SERVICE, VALUED = 0, 1, 2
+"""The kinds of need. A `VALUED` one, such as a loan, earns through its outcomes instead of the margin."""
+_MIN_STAFFED_STEPS = 0.5
+"""Assumption: a need is self-service if staff handle fewer steps than this in an average case."""
+
+
+def classify_needs(journey: Journey, baseline: Journey) -> IntArray:
+    """Return the kind of each need of a map, shape (needs, segments).
+
+    The baseline decides for the needs that it has, because served cases are compared with its own.
+    """
+    kinds = _classify_own_needs(journey) | _classify_own_needs(baseline)
+    return np.array([kinds[need] for need in journey.needs])
+
+
+@cache_by_identity(maxsize=64)
+def _classify_own_needs(journey: Journey) -> dict[str, IntArray]:
+    is_staffed = [_is_staffed(point, journey) for point in journey.touchpoints.values()]
+    steps = compute_case_steps(journey)[is_staffed].sum(axis=0).reshape(-1, len(journey.needs))
+    kinds = np.where(steps.T < _MIN_STAFFED_STEPS, SELF_SERVICE, STAFFED)
+    kinds[flag_valued_needs(journey)] = VALUED
+    return dict(zip(journey.needs, kinds, strict=True))
+
+
+def _is_staffed(point: Touchpoint, journey: Journey) -> bool:
+    if point.queue is None or point.channel in SELF_SERVICE_CHANNELS:
+        return False
+    return any(journey.staff[group].kind != "machine" for group in journey.groups_serving([point.queue]))
+
+
+def count_mix(
+    kind: IntArray, segment: IntArray, begun: BoolArray, served: BoolArray | FloatArray, segments: int
+) -> FloatArray:
+    """Return the mix of some cases, given how much each adds to those begun and to those served."""
+    cell, size = kind * segments + segment, VALUED * segments
+    counts = [np.bincount(cell, each, size)[:size] for each in (begun, served)]
+    return np.array(counts, dtype=np.float64).reshape(2, -1, segments)
+
+
+def compute_staffed_gain(change: FloatArray) -> FloatArray:
+    """Return the staffed cases that a change of the monthly mix serves more, shape (months, segments).
+
+    Demand that only moves between staff and self-service is the same business, so it counts for neither.
+    """
+    begun, served = change[:, BEGUN], change[:, SERVED]
+    net_demand = begun.sum(axis=1)
+    demand = np.clip(begun[:, STAFFED], np.minimum(net_demand, 0), np.maximum(net_demand, 0))
+    unserved = (begun - served)[:, STAFFED]
+    return np.asarray(demand - unserved)
