@@ -107,6 +107,18 @@ def test_every_figure_obeys_the_laws(name, tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
+def test_hours_by_step_add_up_if_no_file_is_open_at_either_end():
+    document, _alike = SCENARIOS["back_office"](random.Random(0))
+    quiet = "2026-06-01..2027-01-31", "2027-02-04..2027-06-01"
+    document["journey"]["arrivals"]["day_factor"] = dict.fromkeys(quiet, 1e-6)  # 0 would skip these days
+    run = simulate(document, scenario="files", days=12, replications=2, options={"Today": {}})
+    work = run.metrics.filter(metric="staff_min_per_day")
+    parts, total = (work.filter(scope=scope)["value"].sum() for scope in ("need_step", "all"))
+    assert total > 0
+    assert parts == pytest.approx(total, rel=1e-9)
+
+
+@pytest.mark.slow
 def test_groups_that_really_differ_are_not_flat():
     document, _alike = SCENARIOS["app"](random.Random(0))
     document |= {"scenario": "app", "days": 10, "options": {"Today": {}}}

@@ -116,22 +116,24 @@ def _has_daily_target(scenario: Scenario) -> bool:
 def repeats_special_days(scenario: Scenario) -> bool:
     """Return whether the year consists of days that the scenario alters, or that a short roster covers."""
     baseline = scenario.baseline_option
-    if baseline.year is None:
+    return alters_demand(scenario) or any(has_short_roster(each, baseline) for each in scenario.options)
+
+
+def alters_demand(scenario: Scenario) -> bool:
+    """Return whether a scenario turns every day into a special one, such as a pay day."""
+    if any(place[0] == "arrivals" for place, _term in list_dated_terms(scenario.baseline_option.journey)):
         return False
-    has_dated_demand = any(place[0] == "arrivals" for place, _term in list_dated_terms(baseline.journey))
-    is_altered = _reshapes_day(scenario) and not has_dated_demand
-    return is_altered or any(has_short_roster(each, baseline) for each in scenario.options)
+    return any(
+        _reshapes_day(split_path(path), value) for path, value in list_shared_changes(scenario.settings)
+    )
 
 
-def _reshapes_day(scenario: Scenario) -> bool:
-    """Return whether a scenario changes at what time of day customers come, and not just how many do."""
-    for written, value in list_shared_changes(scenario.settings):
-        match split_path(written):
-            case ["queues", _, "start_with", *_] | ["arrivals", "counts", *_] | ["arrivals", "per_hour", _]:
-                return True
-            case ["arrivals", "per_hour"] if isinstance(value, Mapping):
-                return True
-    return False
+def _reshapes_day(path: Sequence[str], value: object) -> bool:
+    """Return whether a change sets at what time of day customers come, and not just how many do."""
+    match path:
+        case ["queues", _, "start_with", *_] | ["arrivals", "counts", *_] | ["arrivals", "per_hour", _, *_]:
+            return True
+    return isinstance(value, Mapping) and any(_reshapes_day([*path, key], value[key]) for key in value)
 
 
 def has_income(option: Option) -> bool:

@@ -10,7 +10,10 @@ EXEMPTIONS = {
         r"saturday: (visits|volume|calls|cases) by weekday .* Saturday": "the total has the baseline's days",
         r"app: (visits|volume|cases) by weekday": "the total spreads the weekend's visits over the open days",
         r"by state": "a customer can be in several states, or in none",
-        r"back_office: staff hours by step": "a step counts a file's work when its wait ends, not when done",
+        r"back_office: staff hours by step": (
+            "the total counts work on its day, and a step when the customer's wait ends, so they differ by "
+            "the work on files that are open at the start or the end of the run"
+        ),
         r"branches: (visits|volume|calls|cases|overtime|number of .*) by (branch|step|staff)": (
             "a branch has its own open days"
         ),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.language import _, join_sentences
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.typical_days import has_untypical_days, overweights_dates
+from journeysim.scenario.typical_days import count_days_to_simulate, has_untypical_days, overweights_dates
 
 
 def describe_day_limit(*scenarios: Scenario, is_daily: bool = False) -> str:
@@ -24,6 +24,17 @@ def add_day_limit(text: str, limit: str) -> str:
     whole = join_sentences([text, limit])
     return (
         TechnicalNote(whole, add_day_limit(text.finding, limit)) if isinstance(text, TechnicalNote) else whole
+    )
+
+
+def limit_search_answer(text: str, scenario: Scenario, *, is_daily: bool = False) -> str:
+    """Return a search's answer with any limit to the simulated days, and the way to lift it."""
+    if not (limit := describe_day_limit(scenario, is_daily=is_daily)):
+        return text
+    text, days = add_day_limit(text, limit), count_days_to_simulate(scenario.baseline_option)
+    hint = _("To simulate a year, write days: {n} in the scenario.").format(n=days)
+    return TechnicalNote(
+        join_sentences([text, hint]), text.finding if isinstance(text, TechnicalNote) else text
     )
 
 
