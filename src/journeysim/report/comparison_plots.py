@@ -19,6 +19,7 @@ from journeysim.report.figures.findings import state_retention_range, state_stor
 from journeysim.report.figures.options import build_metric_label, is_yearly_money
 from journeysim.report.figures.sweep import plot_sweep
 from journeysim.report.plots import check_kind, plot_run
+from journeysim.report.run_inputs import describe_endings
 from journeysim.report.sheet import (
     TEXT_COLOUR,
     WIDTH_IN,
@@ -113,7 +114,8 @@ def _plot_overview(comparison: VariantComparison, ax: AxesLike | None) -> Figure
             )
             axes.locator_params(axis="x", nbins=3)
             label_rows(axes, [wrap_label(name, 26) for name in options])
-        add_option_legend(figure, [*comparison], styles)
+        note = max(describe_endings(run, *metrics) for run in comparison.runs.values())
+        add_option_legend(figure, [*comparison], styles, note)
     return figure
 
 

@@ -8,8 +8,10 @@ from typing import ParamSpec, TypeVar
 
 import polars as pl
 
+from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.run_result import Run
 from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.answer.wording.bases import explain_endings
 from journeysim.language import Language, get_language, use_language
 from journeysim.language.illustration import describe_guesses
 from journeysim.metric_table import METRICS, suggest_metric
@@ -70,6 +72,12 @@ def admit_guesses(plot: Callable[P, T]) -> Callable[P, T]:
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:
     """Return the requested currency, defaulting to the currency of the simulated journey map."""
     return currency or (source.scenario.baseline_option.journey.currency if isinstance(source, Run) else "")
+
+
+def describe_endings(source: object, *metrics: str | MetricKey) -> str:
+    """Return the note of `explain_endings` for a figure, if any. Only a run can tell, and a table cannot."""
+    keys = (MetricKey("all", "", each) if isinstance(each, str) else each for each in metrics)
+    return "".join(explain_endings(source.scenario, keys)) if isinstance(source, Run) else ""
 
 
 def explain_missing(metric: str, table: pl.DataFrame, otherwise: str = "") -> str:

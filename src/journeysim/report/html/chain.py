@@ -22,7 +22,7 @@ from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.remarks import format_days_phrase
-from journeysim.answer.wording.bases import explain_bases
+from journeysim.answer.wording.bases import explain_bases, explain_endings
 from journeysim.answer.wording.figures import (
     format_change,
     format_level,
@@ -362,7 +362,8 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
         finding.format(share=bars[0].left_text),
         _describe_shortfall_change(card, selection.named, metric),
     )
-    return ChainPart("feelings", title, sentence, bars=chart, note=selection.note)
+    notes = selection.note, *explain_endings(card.run.scenario, [MetricKey("all", "", metric)])
+    return ChainPart("feelings", title, sentence, bars=chart, note=join_sentences(filter(None, notes)))
 
 
 def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:

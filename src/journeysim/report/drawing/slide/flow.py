@@ -82,6 +82,11 @@ def classify_cause(cause: str, tally: Tally) -> ExitKey:
     return kind, _(label) if label else format_display_name(cause)
 
 
+def is_served(label: str) -> bool:
+    """Return whether an exit is that of cases served without a named outcome, which are no loss."""
+    return label == _(_BUILT_IN_ENDINGS[OTHER][1])
+
+
 def add_up(shares: Sequence[ReplicatedValue], tally: Tally) -> ReplicatedValue:
     """Return the sum of some shares of a tally, which is 0 if there are none."""
     return reduce(add, shares) if shares else tally.finished.scale(0)
