@@ -30,12 +30,12 @@ from journeysim.teach.lunch_days import (
     select_rounds,
     simulate_lunch_plans,
 )
+from journeysim.teach.npv_need import omit_npv
 from journeysim.teach.playback import PlaybackDay, simulate_playback_day
 from journeysim.teach.year_projection import (
     compute_year_id,
     count_initial_customers,
     load_saved_year,
-    omit_npv,
     run_year,
     save_year,
 )

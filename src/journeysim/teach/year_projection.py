@@ -30,6 +30,7 @@ from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
+from journeysim.teach.npv_need import may_show_npv, omit_npv
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import is_reworded, record_chain
 from journeysim.teach.town_screen import TownArchive
@@ -113,11 +114,11 @@ def project_years(
             if len(batch) == 1
             else scenario.baseline_option.journey.name
         )
-        # A generated lesson's chain shows the NPV, and its town is judged as in the answer.
-        if not any(each.is_generated for each in batch.values()):
+        is_generated = all(each.is_generated for each in batch.values())
+        if not (is_generated and may_show_npv(scenario)):
             scenario = omit_npv(scenario)
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
-        chain = record_chain(result) if all(each.is_generated for each in batch.values()) else {}
+        chain = record_chain(result) if is_generated else {}
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
             year = _summarise_year(result, left, right, year_id)
             if year_id in towns:
@@ -150,13 +151,6 @@ def _load_projection(lesson: Lesson, year_id: str) -> YearProjection | None:
     except TypeError:  # not saved, or saved with other fields
         return None
     return None if is_reworded(year.chain, lesson.year) else year
-
-
-def omit_npv(scenario: Scenario) -> Scenario:
-    """Return a scenario that is simulated without an NPV, unless a stopping rule may depend on it."""
-    if scenario.stop_rule is not None:
-        return scenario
-    return replace(scenario, has_break_even=False, _has_npv=False)
 
 
 def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:

@@ -75,7 +75,8 @@ def test_a_year_saved_without_a_chain_still_opens(taught, folder):
     assert "chain" not in document.lessons[0]
 
 
-def test_an_option_that_bypasses_service_has_no_chain(tmp_path):
+def test_an_option_that_bypasses_service_has_no_chain_and_no_long_run(tmp_path, monkeypatch):
+    monkeypatch.delattr("journeysim.running.tasks.MarketTask._project_long")
     (lesson,) = teach(tmp_path, "  Flyers: {new_customers: 40}\n")[0].lessons
     assert lesson["year"]
     assert "chain" not in lesson
