@@ -116,10 +116,24 @@ def _has_daily_target(scenario: Scenario) -> bool:
 def repeats_special_days(scenario: Scenario) -> bool:
     """Return whether the year consists of days that the scenario alters, or that a short roster covers."""
     baseline = scenario.baseline_option
-    return alters_demand(scenario) or any(has_short_roster(each, baseline) for each in scenario.options)
+    return _has_special_demand(scenario) or any(has_short_roster(each, baseline) for each in scenario.options)
 
 
 def alters_demand(scenario: Scenario) -> bool:
+    """Return whether a scenario's own arrivals may be those of a special day, such as a pay day.
+
+    Another level of demand may just as well describe every day, so `repeats_special_days` asks for more.
+    """
+    paths = (*dict(list_shared_changes(scenario.settings)), *scenario.settings.get("remove", ()))
+    # Scaling all arrivals (`arrivals.volume_factor`) describes every day, so it needs no caveat.
+    return any(
+        (path[0] == "arrivals" and path[1:] not in (["volume_factor"], ["visit_frequency"]))
+        or path[-1] == "start_with"
+        for path in map(split_path, paths)
+    )
+
+
+def _has_special_demand(scenario: Scenario) -> bool:
     """Return whether a scenario turns every day into a special one, such as a pay day."""
     if any(place[0] == "arrivals" for place, _term in list_dated_terms(scenario.baseline_option.journey)):
         return False

@@ -86,7 +86,7 @@ def test_report_and_lesson_give_the_same_values():
 
 
 def test_earlier_shared_change_to_the_arrivals_gets_its_caveat():
-    assert for_a_year("", load({}, set_before=[{"arrivals.per_hour": {"09:00": 9, "11:00": 3}}]))
+    assert for_a_year("", load({}, set_before=[{"arrivals.per_hour": "+50%"}]))
 
 
 @pytest.mark.slow
