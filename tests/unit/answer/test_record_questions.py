@@ -164,11 +164,12 @@ def test_churn_by_wait_is_nearest_to_leaving():
 def test_the_label_of_every_row_asks_for_its_figures(scenario, texts, language):
     run = simulate_town() if scenario == TOWN else simulate(scenario)
     with use_language(run.scenario.spoken(language)):
-        ranking, usual = rank_rows(run), build_short_answer(run)
+        ranking, usual = rank_rows(learn(run, texts)), build_short_answer(run)
         rows = [*add_replaced_rows(ranking, usual.rows)]
         for text in texts:
             asked = answer(run, text, usual).rows
             rows += [row for row in asked if row.is_asked][-3:]
+        learn(run, [row.label.strip() for row in rows if row.is_asked])
         for row in rows:
             value, label = row.cells["Today"].value, row.label.strip()
             if row.link == "money" or row.is_change:

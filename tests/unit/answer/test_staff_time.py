@@ -8,6 +8,7 @@ from functools import cache
 import polars as pl
 import pytest
 from tests.support.answers import explain_choice
+from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
 from journeysim.answer import Scorecard, build_headline_table, decide
@@ -62,7 +63,8 @@ def simulate(setting):
     scenario = parse_scenario(
         f"{text}{span}\nparameter_sampling: none" if "market" in setting else text + span
     )
-    return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
+    with skip_long_horizon():
+        return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
 
 
 @pytest.fixture(
@@ -96,7 +98,6 @@ def approx(expected):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_answer_names_the_step_with_its_volume_and_hours(compare):
     facts = index_facts(decide(compare("Free")).reasons)["step_changes_most"]
     assert facts["name"] == "check"
