@@ -231,7 +231,9 @@ def run_beside_an_app():
         "touchpoints": {"desk": DESK, "use": APP},
     }
     moved = TELLER | {"needs.cash.share": 1 / 12, "needs.use.share": 11 / 12}
-    options = {"app": SHAKY_APP, "both": TELLER | SHAKY_APP, "moved": moved}
+    new_need = {"needs.cash.share": 1 / 12, "needs.online": {"share": 1 / 12, "start": "x"}}
+    moved_badly = TELLER | new_need | add(x=APP | {"failure_rate": 0.4})
+    options = {"app": SHAKY_APP, "both": TELLER | SHAKY_APP, "moved": moved, "moved badly": moved_badly}
     return run_bank(AT_THE_DESK | options, journey)
 
 
@@ -255,3 +257,8 @@ def test_an_app_beside_the_desk_keeps_its_own_lower_price():
 
 def test_moving_cases_to_a_busy_app_loses_no_business():
     assert measure_beside_an_app("moved") == pytest.approx(measure_beside_an_app("more tellers"), rel=0.1)
+
+
+def test_cases_that_move_to_an_app_fail_at_the_price_of_visits():
+    loss = measure_beside_an_app("moved") - measure_beside_an_app("moved badly")
+    assert loss == pytest.approx(2 * 18_000, rel=0.15)

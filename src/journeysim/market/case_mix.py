@@ -59,10 +59,17 @@ def count_mix(
 def compute_staffed_gain(change: FloatArray) -> FloatArray:
     """Return the staffed cases that a change of the monthly mix serves more, shape (months, segments).
 
-    Demand that only moves between staff and self-service is the same business, so it counts for neither.
+    Demand that only moves between staff and self-service is the same business, so it counts for neither. Its
+    failures count as staffed wherever they happen, or moving it to an equally faulty app would gain.
     """
-    begun, served = change[:, BEGUN], change[:, SERVED]
-    net_demand = begun.sum(axis=1)
-    demand = np.clip(begun[:, STAFFED], np.minimum(net_demand, 0), np.maximum(net_demand, 0))
-    unserved = (begun - served)[:, STAFFED]
-    return np.asarray(demand - unserved)
+    begun = change[:, BEGUN]
+    unserved = begun - change[:, SERVED]
+    demand = _take_within(begun[:, STAFFED], begun.sum(axis=1))
+    moved_away = demand - begun[:, STAFFED]
+    unserved_after_moving = _take_within(unserved[:, SELF_SERVICE], moved_away)
+    return np.asarray(demand - unserved[:, STAFFED] - unserved_after_moving)
+
+
+def _take_within(amount: FloatArray, limit: FloatArray) -> FloatArray:
+    """Return the part of an amount that lies between zero and a limit of either sign."""
+    return np.asarray(np.clip(amount, np.minimum(limit, 0), np.maximum(limit, 0)))
