@@ -14,7 +14,6 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.description import describe_weakest_steps
 from journeysim.errors import InputError
-from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_weekdays_key
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
@@ -23,6 +22,7 @@ from journeysim.roster.targets import find_file_groups, find_serving_groups
 from journeysim.running.execution import Execution
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
+from journeysim.search.extra_help import write_extra_help
 from journeysim.search.ranking import claim_unique_name, reload_scenario
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time
@@ -124,12 +124,11 @@ def _suggest_for_waits(run: Run, journey: Journey) -> Iterator[_Idea]:
     if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
         return
     span = _find_worst_span(late, _EXTRA_SHIFT_MIN)
-    shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
+    change = write_extra_help(journey, group, _format_open_weekdays(journey, span), span, _("extra help"))
     title = _("One more of the {group} from {start} to {end}").format(
         group=group.replace("_", " "), start=format_time(span[0]), end=format_end_time(span[1])
     )
-    extra_shift = {title: {join_path("staff", group, "shifts", _("extra help")): shift}}
-    yield _Idea(_describe_long_waits(run, late), extra_shift | _hire(journey, group))
+    yield _Idea(_describe_long_waits(run, late), {title: change} | _hire(journey, group))
 
 
 def _describe_long_waits(run: Run, late: Mapping[int, float]) -> str:
