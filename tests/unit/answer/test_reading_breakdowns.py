@@ -93,8 +93,9 @@ def test_largest_parts_and_the_rest_make_the_total(question):
         (NEEDS, "visits by hour", 0, True),
         (NEEDS, "wait by need", 0, False),
         (TOWN, "visits by branch", 1, True),
+        (TOWN + "set: {margin_per_year: 300}", "value lost by reason", 0, False),
     ],
-    ids=["weekdays", "hours", "means", "branches"],
+    ids=["weekdays", "hours", "means", "branches", "money"],
 )
 def test_one_note_explains_parts_with_their_own_open_days(text, question, notes, has_shares):
     answer = ask(text, question)

@@ -27,8 +27,10 @@ def are_summable(reply: Reply) -> bool:
 
 
 def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
-    """Return, by option, the amount of which the parts are shares, or nothing if there is none."""
-    if not are_summable(reply) or any(level < 0 for row in reply.rows for level in row.levels.values()):
+    """Return, by option, the amount of which the parts are shares, or nothing for money and rates."""
+    if not are_summable(reply) or reply.rows[0].figure.is_money:
+        return {}
+    if any(level < 0 for row in reply.rows for level in row.levels.values()):
         return {}
     first, whole = reply.rows[0], reply.total
     # The total does not cover a back office's files, the months after a year, or each branch's own days.
