@@ -9,21 +9,22 @@ from journeysim.journey.calendar.days import format_span
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.shift_work import Employee
+from journeysim.scenario.scenario import Option
 from journeysim.tables.cell_dates import Span
 
 
-def write_extra_help(journey: Journey, group: str, on: str, hours: Span, name: str = "") -> dict[str, Any]:
+def write_extra_help(option: Option, group: str, on: str, hours: Span, name: str = "") -> dict[str, Any]:
     """Return the path and value of one more shift or, where contracts make the roster, one more contract.
 
     A first shift would replace that roster, and leave the others paid but idle.
     """
-    staff = journey.staff[group]
+    journey, staff = option.journey, option.journey.staff[group]
     taken = {
         *(staff.shifts or ()),
         *(person for each in journey.staff.values() for person in each.people or ()),
     }
     name = name or next(each for number in count(1) if (each := f"extra {number}") not in taken)
-    if not any(staff.follows_contracts(journey.calendar, day) for day in journey.calendar.open_weekdays):
+    if not any(staff.follows_contracts(journey.calendar, day.date) for day in option.days):
         return {
             join_path("staff", group, "shifts", name): {"people": 1, "on": on, "hours": format_span(hours)}
         }

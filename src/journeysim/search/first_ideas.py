@@ -124,7 +124,8 @@ def _suggest_for_waits(run: Run, journey: Journey) -> Iterator[_Idea]:
     if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
         return
     span = _find_worst_span(late, _EXTRA_SHIFT_MIN)
-    change = write_extra_help(journey, group, _format_open_weekdays(journey, span), span, _("extra help"))
+    on = _format_open_weekdays(journey, span)
+    change = write_extra_help(run.scenario.baseline_option, group, on, span, _("extra help"))
     title = _("One more of the {group} from {start} to {end}").format(
         group=group.replace("_", " "), start=format_time(span[0]), end=format_end_time(span[1])
     )
