@@ -135,8 +135,13 @@ class Question(NamedTuple):
 
 
 def ask_scenario(scenario: Scenario, texts: Sequence[str]) -> Scenario:
-    """Return a scenario, and its variants, with other questions. An invalid one raises `InputError`."""
+    """Return a scenario, and its variants, with other questions. An invalid one raises `InputError`.
+
+    The scenario's targets stay in force unless one of the questions has its own.
+    """
     variants = tuple(replace(each, scenario=ask_scenario(each.scenario, texts)) for each in scenario.variants)
+    if texts and not any(parse_question(str(text), scenario).direction for text in texts):
+        texts = [*texts, *(each.text for each in read_questions(scenario) if each.direction)]
     asked = replace(scenario, settings={**scenario.settings, "ask": [*texts]}, variants=variants)
     read_questions(asked)
     return asked
@@ -144,11 +149,12 @@ def ask_scenario(scenario: Scenario, texts: Sequence[str]) -> Scenario:
 
 def read_questions(scenario: Scenario) -> list[Question]:
     """Return the questions of a scenario, or raise `InputError`."""
-    texts = scenario.settings.get("ask", ())
-    if len(texts) > 2:
+    questions = [parse_question(str(text), scenario) for text in scenario.settings.get("ask", ())]
+    targets = sum(bool(each.direction) for each in questions)
+    if (count := max(targets, len(questions) - targets)) > 2:
         hint = "ask the saved run for the others"
-        raise InputError.at("ask", "at most two figures can be asked for", str(len(texts)), hint)
-    return [parse_question(str(text), scenario) for text in texts]
+        raise InputError.at("ask", "at most two figures can be asked for", str(count), hint)
+    return questions
 
 
 def parse_question(text: str, scenario: Scenario) -> Question:
