@@ -18,17 +18,15 @@ def find_roster_answer(staffing: Staffing) -> Iterator[Finding]:
     """Yield the findings of a roster search, without those of `find_solver_gap`."""
     is_named, dates = bool(staffing.plan.works), (staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
     missed = tuple(_find_place(staffing, *each) for each in staffing.missed)
+    near = tuple(_find_near_misses(staffing))
     if not is_named:
-        yield from _find_cost(staffing, missed)
+        yield from _find_cost(staffing, missed, near)
     else:
         if staffing.before is not None:
             yield from [*_find_shift_changes(staffing, staffing.before)] or [Finding.of("same_shifts")]
-        yield Finding.of("week_missed" if missed else "week_met", days=dates, where=missed)
-    near = tuple(
-        Finding.of("near_miss", place=_find_place(staffing, kind, name), share=share)
-        for kind, name, share in staffing.nearly_met
-    )
-    if near and not (missed if is_named else staffing.keeps_today):
+        kind: Final = "week_missed" if missed else "week_nearly_met" if near else "week_met"
+        yield Finding.of(kind, days=dates, where=missed)
+    if near:
         yield Finding.of("near_misses", places=near)
     if is_named and staffing.plan.lacks:
         yield Finding.of("broken_rules", violations=(staffing.journey, staffing.plan.lacks))
@@ -39,7 +37,21 @@ def find_solver_gap(staffing: Staffing) -> list[Finding]:
     return [Finding.of("solver_gap", share=Share(staffing.plan.gap))] if staffing.plan.gap else []
 
 
-def _find_cost(staffing: Staffing, missed: tuple[Finding, ...]) -> Iterator[Finding]:
+def _find_near_misses(staffing: Staffing) -> Iterator[Finding]:
+    """Yield where the recommended roster, if there is one, falls short of a target within the tolerance."""
+    if staffing.missed and not staffing.keeps_today:
+        return
+    for kind, target, today, proposed in staffing.results():
+        share = today.mean if staffing.keeps_today else proposed.mean
+        if share < target.share:
+            yield Finding.of(
+                "near_miss", place=_find_place(staffing, kind.name, target.touchpoint), share=share
+            )
+
+
+def _find_cost(
+    staffing: Staffing, missed: tuple[Finding, ...], near: tuple[Finding, ...]
+) -> Iterator[Finding]:
     """Yield the cost of the proposed shifts, and the reason for any increase over today's roster."""
     today, cost = staffing.amounts_per_week
     costs = Finding.of(
@@ -47,9 +59,12 @@ def _find_cost(staffing: Staffing, missed: tuple[Finding, ...]) -> Iterator[Find
         cost=EnteredMoney(cost) if staffing.cost_per_week(TODAY) else Finding.of("paid_hours", n=Count(cost)),
         gap=Count(abs(cost - today)),
     )
-    kind: Final = "keep_roster" if staffing.keeps_today else "shifts_missed" if missed else "shifts_met"
+    if staffing.keeps_today:
+        yield Finding.of("keep_roster_nearly_met" if near else "keep_roster", costs=costs, where=missed)
+        return
+    kind: Final = "shifts_missed" if missed else "shifts_nearly_met" if near else "shifts_met"
     yield Finding.of(kind, costs=costs, where=missed)
-    if cost > today and staffing.missed_today and not staffing.keeps_today:
+    if cost > today and staffing.missed_today:
         yield Finding.of(
             "dearer_for_target" if staffing.to_match_today is None else "cheaper_at_todays_level",
             places=tuple(dict.fromkeys(name for _kind, name in staffing.missed_today)),

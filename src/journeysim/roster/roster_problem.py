@@ -411,6 +411,7 @@ class Staffing(PlottedResult, HintsAtNames):
     before : the roster that was already published for these dates, or None.
     ill : the sick employee and date, or None.
     language : the language in which the result prints, or None for the map's.
+    unplanned_targets : the scenario's targets for which shifts cannot be planned, if no others were given.
     """
 
     run: Run
@@ -427,6 +428,7 @@ class Staffing(PlottedResult, HintsAtNames):
     weeks: int = 0
     ill: Illness | None = None
     language: Language | None = None
+    unplanned_targets: tuple[str, ...] = ()
 
     @property
     def rosters(self) -> Mapping[str, Roster]:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from journeysim.answer.decision.records import Terms
 from journeysim.answer.recommendation import for_a_year, list_map_warnings
 from journeysim.answer.remarks import format_horizon
+from journeysim.answer.wording.figures import quote_name
 from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
 from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
@@ -28,7 +29,7 @@ from journeysim.language.illustration import mark_illustration
 from journeysim.roster.curves import DEFAULT_REPLICATIONS
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import write_shifts
-from journeysim.roster.targets import find_file_groups, suggest_headcounts
+from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.utils.units import format_duration, format_time
@@ -43,8 +44,24 @@ ROSTER_PAGE = "week.html"
 def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
     """Return the staffing recommendation in a few sentences (see `format_staffing`)."""
     findings = (*find_roster_answer(staffing), *find_solver_gap(staffing))
-    answer = join_sentences(phrase_findings(findings, Terms.of(staffing.run.scenario)))
+    sentences = phrase_findings(findings, Terms.of(staffing.run.scenario))
+    answer = join_sentences([*sentences, *_describe_unplanned_targets(staffing)])
     return answer if scenario is None or staffing.by_date else for_a_year(answer, scenario)
+
+
+def _describe_unplanned_targets(staffing: Staffing) -> Iterator[str]:
+    """Yield a sentence if the scenario has a target that the shifts were not planned for."""
+    if staffing.unplanned_targets:
+        yield _("The target here is {planned}, because shifts cannot be planned for {asked}.").format(
+            planned=_(", ").join(dict.fromkeys(map(_format_target, staffing.targets))),
+            asked=_(", ").join(map(quote_name, staffing.unplanned_targets)),
+        )
+
+
+def _format_target(target: Target) -> str:
+    return _("{share} in {limit}").format(
+        share=f"{100 * target.share:g}%", limit=format_duration(target.limit_min)
+    )
 
 
 def format_staffing(
@@ -175,8 +192,7 @@ def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, s
         if len(staffing.kinds) > 1:
             day = format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
-        limit = format_duration(target.limit_min)
-        target_text = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
+        target_text = _format_target(target)
         yield name, target_text, format_percent_floor(today.mean), format_percent_floor(with_shifts.mean)
 
 

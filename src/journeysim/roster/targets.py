@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
+from journeysim.answer.estimates.comparison import SERVICE_LEVEL
 from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
 from journeysim.journey.checks.conversations import find_steps_without_wait
 from journeysim.journey.schema.model import Journey
@@ -13,6 +14,8 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.scalars import parse_duration_option
 from journeysim.language import gettext_noop, lazy_format
+from journeysim.scenario.questions import Question, read_questions
+from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import Estimate
 
 DEFAULT_SERVICE_LEVEL = 0.8
@@ -79,6 +82,26 @@ def parse_target(text: str) -> Target:
         problem = "a share above 0% and below 100%, and a wait of 0 or more, are required"
         raise InputError.at("--target", problem, text, "99% in 10 min")
     return Target(share, limit_min, match["name"] or "")
+
+
+def read_scenario_targets(scenario: Scenario) -> tuple[list[Target], tuple[str, ...]]:
+    """Return the targets under a scenario's ``ask`` that shifts can be planned for, and the others' texts."""
+    journey = scenario.baseline_option.journey
+    queued = find_serving_groups(journey).keys() - find_steps_without_wait(journey)
+    asked = [each for each in read_questions(scenario) if each.direction]
+    usable = [each for each in asked if _is_service_target(each) and each.name in ("", *queued)]
+    targets = []
+    for name in dict.fromkeys(each.name for each in usable):
+        strictest = max(float(each.target) for each in usable if each.name in ("", name))
+        targets.append(Target(strictest / 100, scenario.target_wait_min, name))
+    return targets, tuple(each.text for each in asked if each not in usable)
+
+
+def _is_service_target(question: Question) -> bool:
+    """Return whether a question sets an attainable minimum for the service level, overall or by step."""
+    is_minimum = question.figures == (SERVICE_LEVEL,) and question.direction > 0
+    is_attainable = not isinstance(question.target, str) and 0 < question.target < 100
+    return is_minimum and is_attainable and question.part in ("", "step")
 
 
 def find_serving_groups(journey: Journey) -> ServingGroups:

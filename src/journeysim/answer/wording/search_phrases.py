@@ -141,6 +141,16 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
         gettext_noop("Keep today's roster: it meets every target. The cheapest shifts found cost {costs}."),
         join=_list_places,
     ),
+    "keep_roster_nearly_met": Phrase(
+        gettext_noop(
+            "The cheapest shifts found cost {costs}, so keep today's roster, which nearly meets the targets."
+        ),
+        join=_list_places,
+    ),
+    "shifts_nearly_met": Phrase(
+        gettext_noop("The cheapest shifts found that nearly meet the targets cost {costs}."),
+        join=_list_places,
+    ),
     "shifts_met": Phrase(
         gettext_noop("The cheapest shifts found that meet every target cost {costs}."), join=_list_places
     ),
@@ -165,6 +175,7 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     "near_miss": Phrase("{place} ({share})", formats={"share": format_percent_floor}),
     "near_misses": Phrase(gettext_noop("Just short of the target: {places}."), join=_list_places),
     "week_met": _describe_week(gettext_noop("Every target is met for {days}.")),
+    "week_nearly_met": _describe_week(gettext_noop("The targets are nearly met for {days}.")),
     "week_missed": _describe_week(
         gettext_noop(
             "No roster was found that meets every target for {days}. This roster misses the target at "
