@@ -1,21 +1,25 @@
-"""The warning that an option's ``cost_per_year`` does not follow its ``period``."""
+"""Costs that an option misstates: staff without a wage, and a ``cost_per_year`` beside a ``period``."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from datetime import date, timedelta
 from itertools import pairwise
 
 import numpy as np
 
+from journeysim.branch.model.day_plan import plan_day
 from journeysim.errors import Problem
 from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.document import Document
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.customers.state import OURS
 from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR, add_months
 from journeysim.scenario.scenario import Option
+from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
 
 _PROBLEM = gettext_noop("cost_per_year counts for all three years of the NPV, even outside the period")
@@ -25,6 +29,70 @@ _HINT = gettext_noop(
 _HINT_BESIDE_COST_ONCE = gettext_noop(
     "for the period alone ({} before discounting), replace both costs with cost_once: {}"
 )
+
+
+def collect_wages(option: Option) -> dict[str, float]:
+    """Return the hourly wage of each group of people that has one."""
+    groups = (item for journey in option.branch_maps for item in journey.staff.items())
+    return {name: each.cost_per_hour for name, each in groups if each.kind == "person" and each.cost_per_hour}
+
+
+def find_unwaged_additions(option: Option, baseline: Option) -> list[str]:
+    """Return the groups without a wage whose hours grow, unless the option's own cost may pay for them.
+
+    Longer opening hours or a move between such groups add nobody, and ``cost_per_hour: 0`` is a wage.
+    """
+    is_paid_once = option.passes and option.cost_once > baseline.cost_once
+    if is_paid_once or option.cost_per_year > baseline.cost_per_year:
+        return []
+    usual = _list_unwaged_rosters(baseline)
+    if not (
+        changed := {name for name, roster in _list_unwaged_rosters(option) if (name, roster) not in usual}
+    ):
+        return []
+    before, after = _sum_unwaged_ticks(baseline), _sum_unwaged_ticks(option)
+    return sorted(changed.intersection(after - before)) if after.total() > before.total() else []
+
+
+def _is_unwaged(group: StaffGroup) -> bool:
+    return group.kind == "person" and "cost_per_hour" not in group.model_fields_set
+
+
+def _list_unwaged_rosters(option: Option) -> list[tuple[str, object]]:
+    return [
+        (name, (branch, group.count, group.shifts, group.people, group.more))
+        for branch, journey in enumerate(option.branch_maps)
+        for name, group in journey.staff.items()
+        if _is_unwaged(group)
+    ]
+
+
+@cache_by_identity(maxsize=256)
+def _sum_unwaged_ticks(option: Option) -> Counter[str]:
+    ticks = Counter[str]()
+    for journey in option.branch_maps:
+        for index, (name, group) in enumerate(journey.staff.items()):
+            if _is_unwaged(group):
+                plans = (plan_day(journey, day.date) for day in option.days)
+                ticks[name] += sum(plan.sum_paid_ticks(index) for plan in plans if plan)
+    return ticks
+
+
+def lint_wages(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
+    """Warn if an option adds people without a wage to a map that has wages."""
+    wages = collect_wages(baseline)
+    for name in find_unwaged_additions(option, baseline) if wages and option is not baseline else ():
+        is_implied = name not in baseline.journey.staff and option.journey.document.is_default(
+            ("staff", name)
+        )
+        if is_implied or name in wages:  # ``unasked_changes`` reports an implied group and a dropped wage
+            continue
+        problem = lazy_format("this option adds staff without a wage ({}), so its cost is understated", name)
+        hint = lazy_format(
+            "add a wage where the group is defined, such as cost_per_hour: {}, or 0 if it costs nothing",
+            f"{min(wages.values()):g}",
+        )
+        yield make_problem(scenario, ("options", option.name), problem, hint=hint, key=True)
 
 
 def lint_costs(scenario: Document, option: Option) -> Iterator[Problem]:
