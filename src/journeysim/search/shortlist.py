@@ -1,0 +1,47 @@
+"""The options that the decision of ``run`` leaves for ``best`` to select from."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from journeysim.answer.decision.decide import decide
+from journeysim.answer.decision.records import Verdict
+from journeysim.answer.decision.target_choice import rank_standings
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.run_result import Run
+
+
+@dataclass(frozen=True)
+class Shortlist:
+    """What ``run`` makes of a selection's initial replications."""
+
+    run: Run
+    choice: str | None  # the option that it chooses or keeps, or None if it leaves that open
+    names: frozenset[str]  # the options that stay in the running
+
+    @property
+    def is_final(self) -> bool:
+        """Whether the choice is made, so that no metric is needed."""
+        return self.names == {self.choice}
+
+    @property
+    def close(self) -> list[str]:
+        """The options that the decision cannot tell from its choice."""
+        findings = (each for each in decide(self.run).reasons if each.kind == "close_alternatives")
+        return [name for each in findings for name in each.facts["other"]]
+
+
+def draw_up_shortlist(run: Run) -> Shortlist:
+    """Keep a run's choice or, without one, the baseline and the options that its verdict weighs.
+
+    Where the NPV alone leads to the same option, all stay, so that the selection has its guarantee.
+    """
+    card, decision, baseline = get_scorecard(run), decide(run), run.scenario.baseline
+    choice = baseline if decision.verdict is Verdict.KEEP else decision.option
+    if card.has_market and card.uses_npv and not rank_standings(card):
+        gains = {baseline: 0.0} | {each.name: card.get_mean_gain(each) for each in card.others}
+        leader = max(gains, key=gains.__getitem__)
+        if leader == choice or (choice is None and leader in (baseline, decision.subject)):
+            return Shortlist(run, choice, frozenset(gains))
+    weighed = decision.described or run.keys()
+    return Shortlist(run, choice, frozenset([choice] if choice else [baseline, *weighed]))
