@@ -147,7 +147,8 @@ Examples:
     ),
     "best": (
         "Select the best of many options, with a statistical guarantee.",
-        """Select the best option on one metric, with a guaranteed probability of being right.
+        """Select the best option as `run` does, or on one metric with a guaranteed probability of being
+right.
 
 Kim and Nelson's procedure misses the best option with a risk of at most --alpha, provided that it leads by
 --min-difference: by default 1 percentage point, 0.5 min, or 1% of the annual staff cost or of all customers.
@@ -162,8 +163,8 @@ Examples:
         "Find the cheapest shifts that meet a service target.",
         """Find the cheapest shifts that meet the target at every service point.
 
-All groups are planned together for each type of day. The default target is 80% served within the scenario's
-`target_wait`.
+All groups are planned together for each type of day. The default is the scenario's target for the service
+level, or else 80% served within its `target_wait`.
 
 With --week or named employees, one calendar week is planned.
 

@@ -6,9 +6,9 @@ import json
 import re
 
 _SAME_NAME = (
-    "budget confirm-replications date-order jobs map max-replications max-staff measure metric "
-    "min-difference min-staff option period replication replications roster set shifts sick since table "
-    "tickets until values vary week"
+    "alpha budget confirm-replications date-order jobs map max-replications max-staff measure metric "
+    "min-difference min-replications min-staff option period replication replications roster set shifts "
+    "sick since table tickets until values vary week"
 )
 _ARGUMENTS = {flag: f"{flag.replace('-', '_')}=" for flag in _SAME_NAME.split()} | {
     "branch": "place=",

@@ -52,12 +52,13 @@ def best(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Selected:
-    """Select the best option by one metric, with a guaranteed probability of being right.
+    """Select the best option as `run` does, or by one metric with a guaranteed probability of being right.
 
     Parameters
     ----------
     scenario : a loaded scenario or a file, with at least 2 options.
-    metric : by default, the one behind the recommendation of `run`.
+    metric : the one metric to compare. Without it, the rule of `run` decides, unless ``rule``, ``minimise``
+        or ``min_difference`` is given, which then apply to `usual_metric`.
     rule : the next five arguments as one object, which replaces them.
     minimise : whether the lowest value is best. By default it is wherever less is better, as for waits.
     min_difference : the smallest difference worth detecting, in the metric's units; see `usual_lead`.
@@ -68,6 +69,7 @@ def best(
     language : the language of the result's texts. The default is that of the map.
     """
     loaded, execution = prepare_search(scenario, set, execution, seed=seed, jobs=jobs, out=out)
+    follows_run = not (metric or rule) and minimise is None and min_difference is None
     metric = metric or usual_metric(loaded)
     rule = rule or SelectionRule(
         usual_lead(loaded, metric) if min_difference is None else min_difference,
@@ -76,7 +78,8 @@ def best(
         max_replications,
         metric in METRICS and METRICS[metric].direction < 0 if minimise is None else minimise,
     )
-    return select(loaded, metric, rule, rules=rules, execution=execution, language=loaded.spoken(language))
+    asked = None if follows_run else metric
+    return select(loaded, asked, rule, rules=rules, execution=execution, language=loaded.spoken(language))
 
 
 @hint_at_changes

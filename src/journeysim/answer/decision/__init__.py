@@ -4,7 +4,7 @@
 - ``branch_choice`` and ``market_choice``: which option is chosen, without and with a market. Both end
   with ``freed_choice``. ``score_rule`` is the choice by net benefit, on figures alone.
 - ``assessment``, ``changes``, ``staff_time``, ``side_effects``, ``closure_pay`` and ``process_pay``: the
-  findings on one option.
+  findings on one option. ``missing_costs``: the options that only seem free.
 - ``adverse_effects`` and ``caveats``: who is worse off, bottlenecks, and what the decision is based on.
 
 This package must not import ``answer.wording`` or translate anything.

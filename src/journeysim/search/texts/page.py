@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -21,7 +22,7 @@ from journeysim.language import (
 from journeysim.language.illustration import mark_illustration
 from journeysim.metric_table import METRICS
 from journeysim.scenario.scenario import Scenario
-from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
+from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, format_labelled, wrap_text
 
 MAX_ROWS = 10
 """The maximum number of rows in the table below an answer. ``--details`` prints all rows."""
@@ -47,7 +48,10 @@ def format_page(
     second_table : the lines of an optional second table.
     """
     more = [_("and {n} more").format(n=omitted)] if omitted > 0 else []
-    below = [line for label, texts in notes.items() for line in format_labelled(label, texts)]
+    below = []
+    for label, texts in notes.items():
+        width = sys.maxsize if label == _("Next steps") else DEFAULT_WIDTH  # a command must stay pastable
+        below += format_labelled(label, texts, width=width)
     above = [translate_name(scenario), *wrap_text(question, "")]
     parts = [
         above,
