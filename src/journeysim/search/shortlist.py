@@ -34,14 +34,15 @@ class Shortlist:
 def draw_up_shortlist(run: Run) -> Shortlist:
     """Keep a run's choice or, without one, the baseline and the options that its verdict weighs.
 
-    Where the NPV alone leads to the same option, all stay, so that the selection has its guarantee.
+    Where the NPV alone leads to the same option, all choices stay, so that the selection has its guarantee.
     """
     card, decision, baseline = get_scorecard(run), decide(run), run.scenario.baseline
-    choice = baseline if decision.verdict is Verdict.KEEP else decision.option
+    choices = [each.name for each in card.others if each.name not in card.events]
+    choice = baseline if decision.verdict is Verdict.KEEP or not choices else decision.option
     if card.has_market and card.uses_npv and not rank_standings(card):
-        gains = {baseline: 0.0} | {each.name: card.get_mean_gain(each) for each in card.others}
+        gains = {baseline: 0.0} | {name: card.get_mean_gain(card.get_result(name)) for name in choices}
         leader = max(gains, key=gains.__getitem__)
         if leader == choice or (choice is None and leader in (baseline, decision.subject)):
             return Shortlist(run, choice, frozenset(gains))
-    weighed = decision.described or run.keys()
+    weighed = [name for name in choices if name in decision.described] or choices
     return Shortlist(run, choice, frozenset([choice] if choice else [baseline, *weighed]))

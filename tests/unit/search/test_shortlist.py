@@ -71,3 +71,9 @@ def test_target_may_name_an_option_that_is_not_confirmed(line):
         encoding="utf-8",
     )
     assert best(line, jobs=1).best == "Five agents"
+
+
+def test_fall_in_demand_is_never_selected(line):
+    today = LINE.partition("  Five agents")[0]
+    line.write_text(today + "  Demand falls: {arrivals.per_hour: 20}\n", encoding="utf-8")
+    assert best(line, jobs=1).best == "Today"
