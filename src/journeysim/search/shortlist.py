@@ -37,9 +37,11 @@ def draw_up_shortlist(run: Run) -> Shortlist:
     Where the NPV alone leads to the same option, all choices stay, so that the selection has its guarantee.
     """
     card, decision, baseline = get_scorecard(run), decide(run), run.scenario.baseline
-    choices = [each.name for each in card.others if each.name not in card.events]
+    standings = rank_standings(card)
+    barred = card.events | {each.option.name for each in standings if not each.is_eligible}
+    choices = [each.name for each in card.others if each.name not in barred and not card.shuts_more_out(each)]
     choice = baseline if decision.verdict is Verdict.KEEP or not choices else decision.option
-    if card.has_market and card.uses_npv and not rank_standings(card):
+    if card.has_market and card.uses_npv and not standings:
         gains = {baseline: 0.0} | {name: card.get_mean_gain(card.get_result(name)) for name in choices}
         leader = max(gains, key=gains.__getitem__)
         if leader == choice or (choice is None and leader in (baseline, decision.subject)):

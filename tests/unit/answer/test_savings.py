@@ -128,3 +128,18 @@ def test_simulated_saving(settings, verdicts, words):
     run = journeysim.run(scenario, jobs=1, steps=False, progress=False)
     assert decide(run).verdict in verdicts
     assert words in read_verdict(run)
+
+
+def test_trade_off_names_the_long_wait_rather_than_a_small_fall():
+    run = run_plan("cost_per_year: -150000", {LEVEL: -0.04, "wait_mean_min": 1.2})
+    assert decide(run).verdict == "trade_off"
+    assert "mean wait rises" in read_verdict(run)
+
+
+@pytest.mark.slow
+def test_target_admits_closing_an_empty_hour_but_not_rude_staff():
+    options = "  Close: {hours: {mon-fri: 09:00-16:00}}\n" + f"  Rude: {{{RUDE}, cost_per_year: -50000}}\n"
+    scenario = parse_scenario(f"{BRANCH}{options}ask: service level at least 80%\n", "savings.yaml")
+    run = journeysim.run(scenario, jobs=1)
+    assert decide(run).option == "Close"
+    assert "but satisfies fewer customers" in read_verdict(run)

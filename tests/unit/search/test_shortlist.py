@@ -77,3 +77,9 @@ def test_fall_in_demand_is_never_selected(line):
     today = LINE.partition("  Five agents")[0]
     line.write_text(today + "  Demand falls: {arrivals.per_hour: 20}\n", encoding="utf-8")
     assert best(line, jobs=1).best == "Today"
+
+
+def test_turning_callers_away_is_never_selected(line):
+    today = LINE.partition("  Five agents")[0]
+    line.write_text(today + "  Cap: {queues.call.capacity: 1}\n", encoding="utf-8")
+    assert best(line, jobs=1).best == "Today"
