@@ -11,7 +11,9 @@ from enum import Enum
 import numpy as np
 import polars as pl
 from scipy.ndimage import grey_closing, maximum_filter1d
+from scipy.special import expit
 
+from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.journey.checks.workload import merge_overlapping_sets
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
@@ -21,7 +23,7 @@ STEP_S = 300
 """Time step of a dated roster. Finer steps add little, and half hours blur when staff came and went."""
 HALF_HOUR_S = 1800
 BRIEF_GAP_S = 30
-"""Longest gap between services that counts as busy time, for wrap-up and the walk to the counter."""
+"""Longest gap between services that always counts as busy time, for wrap-up and the walk to the counter."""
 MAX_IDLE_GAP_S = 900
 """Assumption: a server who serves again within this time stayed on duty, unless a customer was waiting."""
 EVIDENCE_WINDOW_S = 3600
@@ -30,6 +32,11 @@ EVIDENCE_WINDOW_S = 3600
 _CELL_S = 10
 _FAR_CELL = 10**9
 _DAYS_PER_BATCH = 500
+_WRAP_UP_SPREADS = 12
+"""How far a wrap-up may exceed the median, in distances from the lower quartile to the median.
+
+This covers over 99% of exponential times. The upper quartile is not used because breaks distort it.
+"""
 _NO_QUEUE_WEIGHT = 0.05
 """Weight of periods without a queue, relative to periods with one, when averaging a typical roster."""
 _MEDIAN_TOLERANCE = 0.25
@@ -172,8 +179,24 @@ def infer_presence(
         of_pool = np.array([not pool.isdisjoint(lines) for lines in groups.values()])
         nobody = (people[of_pool].sum(axis=0) == 0) & ~waited[of_pool].any(axis=0)
         people[of_pool.argmax(), nobody] = 1
-    of_steps, certainty = (average_over_steps(cells)[:, :, :steps] for cells in (people, waited))
-    return Presence(tuple(groups), dates, open_s, of_steps, certainty)
+    of_steps, busy, certainty = (
+        average_over_steps(cells)[:, :, :steps] for cells in (people, grid.busy, waited)
+    )
+    return Presence(tuple(groups), dates, open_s, _limit_to_servers(of_steps, busy, tickets), certainty)
+
+
+def _limit_to_servers(people: FloatArray, busy: FloatArray, tickets: pl.DataFrame) -> FloatArray:
+    """Remove the idle staff in excess of the servers that a log names.
+
+    Somebody who changes groups from day to day would otherwise count as idle in each of them.
+    """
+    servers = tickets.filter("served", pl.col("line").is_not_null())["server"]
+    named = servers.n_unique()
+    # Names are no headcount if they are missing or shared.
+    if servers.has_nulls() or np.median(busy.sum(axis=0).max(axis=1)).round(6) > named:
+        return people
+    idle, excess = people - busy, people.sum(axis=0) - named
+    return np.asarray(people - idle * np.clip(excess / np.maximum(idle.sum(axis=0), 1e-9), 0, 1))
 
 
 def average_over_steps(cells: IntArray | BoolArray) -> FloatArray:
@@ -381,24 +404,59 @@ def _add_busy_times(services: pl.DataFrame) -> pl.DataFrame:
     """Add ``busy_s``, the time for which each service occupied its server, including wrap-up.
 
     A service of unknown length lasts until the server's next service, or otherwise for the mean time of its
-    need. Wrap-up is the recorded time or a brief gap before the next service. It counts as busy time because
-    a map models wrap-up separately from staffing.
+    need. Wrap-up is the recorded time or else is inferred by `add_wrap_up_limits`. It counts as busy time
+    because a map models wrap-up separately from staffing.
     """
     between_starts_s = (pl.col("started").shift(-1) - pl.col("started")).dt.total_milliseconds() / 1000
     # As expressions, these windows would be computed again at each use.
     windows = services.select(
         next_s=between_starts_s.over("date", "server", order_by="started"),
+        next_wait_s=pl.col("wait_s").shift(-1).over("date", "server", order_by="started"),
         mean_s=pl.col("service_s").mean().over("need"),
     )
     next_s, mean_s = pl.lit(windows["next_s"]), pl.lit(windows["mean_s"])
     until_next = pl.when(next_s <= mean_s + MAX_IDLE_GAP_S).then(next_s).otherwise(mean_s)
     kept_s = pl.col("kept_s") if "kept_s" in services.columns else 0.0
     served_s = pl.coalesce("service_s", until_next, 0.0) + kept_s
-    gap_s = next_s - served_s
-    brief_s = pl.when(gap_s.is_between(0, BRIEF_GAP_S)).then(gap_s)
+    gaps = add_wrap_up_limits(services.with_columns(windows["next_wait_s"], gap_s=next_s - served_s))
+    gap_s = pl.col("gap_s").clip(0)
     after_s = pl.col("after_s") if "after_s" in services.columns else pl.lit(None, pl.Float64)
-    recorded_s = pl.when(after_s.is_not_null()).then(pl.min_horizontal(after_s, gap_s.clip(0)))
-    return services.with_columns(busy_s=served_s + pl.max_horizontal(brief_s, recorded_s).fill_null(0.0))
+    longest_s = pl.when(after_s > 0).then(BRIEF_GAP_S).otherwise("longest_wrap_up_s")
+    expected_s = pl.when(after_s > 0).then(after_s).otherwise("usual_wrap_up_s")
+    wrap_up_s = pl.when(gap_s <= longest_s).then(gap_s).otherwise(pl.min_horizontal(expected_s, gap_s))
+    return gaps.with_columns(busy_s=served_s + wrap_up_s)
+
+
+def add_wrap_up_limits(services: pl.DataFrame) -> pl.DataFrame:
+    """Add ``longest_wrap_up_s``, beyond which a gap is a break or idle time, and ``usual_wrap_up_s``.
+
+    Wrap-up follows most services even while the next customer waits, whereas breaks follow few. It is judged
+    for each touchpoint, and for each need with enough such gaps. The values are `BRIEF_GAP_S` and 0 unless
+    the log shows a longer wrap-up.
+
+    Parameters
+    ----------
+    services : with ``gap_s`` (time to the server's next service) and ``next_wait_s`` (that customer's wait).
+    """
+    gap_s, next_wait_s = pl.col("gap_s"), pl.col("next_wait_s")
+    awaited_s = gap_s.filter(gap_s >= 0, next_wait_s > gap_s)
+    median_s = awaited_s.median()
+    tail_s = median_s + _WRAP_UP_SPREADS * (median_s - awaited_s.quantile(0.25))
+    longest_s = pl.max_horizontal(2 * median_s, tail_s.clip(upper_bound=MAX_IDLE_GAP_S))
+    # If customers also wait for a server who has long been free, wrap-up is not what delays them.
+    idle_wait_s = next_wait_s.filter(gap_s - next_wait_s > 2 * median_s, gap_s < longest_s + MAX_IDLE_GAP_S)
+    is_other_delay = (idle_wait_s.count() >= MIN_SAMPLE_SIZE) & (idle_wait_s.quantile(0.25) > BRIEF_GAP_S)
+    is_wrap_up = median_s.is_between(BRIEF_GAP_S / 3, HALF_HOUR_S) & ~is_other_delay
+    limits = {
+        "longest_wrap_up_s": pl.when(is_wrap_up).then(longest_s.clip(BRIEF_GAP_S)).otherwise(BRIEF_GAP_S),
+        "usual_wrap_up_s": pl.when(is_wrap_up).then(median_s).otherwise(0.0),
+    }
+    place = "place" if "place" in services.columns else "line"
+    services = services.with_columns(longest_wrap_up_s=float(BRIEF_GAP_S), usual_wrap_up_s=0.0)
+    for kind in ([place], [place, "need"]):
+        found = services.group_by(kind).agg(gaps=awaited_s.count(), **limits)
+        services = services.update(found.filter(pl.col("gaps") >= MIN_SAMPLE_SIZE), on=kind)
+    return services
 
 
 def _to_second_of_day(column: str) -> pl.Expr:
@@ -451,28 +509,40 @@ def assign_server_groups(tickets: pl.DataFrame, groups: Mapping[str, frozenset[s
 def round_headcounts(people: FloatArray) -> IntArray:
     """Round each staff group's headcount to whole people, preserving the total over all groups.
 
-    Rounding errors are carried to later time steps.
+    Each headcount, and the total, becomes one of the two nearest whole numbers. Rounding errors are carried
+    to later time steps, and must add up to a whole person before they change the roster.
 
     Parameters
     ----------
     people : shape (groups, days, steps).
     """
+    people = people.round(9)
     counts = np.zeros(people.shape, np.int64)
-    carry = np.zeros(people.shape[:-1])
+    carry, previous = np.zeros(people.shape[:-1]), people[..., 0]
     for step in range(people.shape[-1]):
-        wanted = people[..., step] + carry
-        counts[..., step] = _round_preserving_total(wanted)
-        carry = wanted - counts[..., step]
+        exact = people[..., step]
+        total = _steer_headcount(exact.sum(axis=0).round(6), carry.sum(axis=0), previous.sum(axis=0))
+        counts[..., step] = _round_to_total(_steer_headcount(exact, carry, previous), total)
+        previous = counts[..., step].astype(np.float64)
+        carry += exact - previous
     return counts
 
 
-def _round_preserving_total(wanted: FloatArray) -> IntArray:
+def _steer_headcount(exact: FloatArray, carry: FloatArray, previous: FloatArray) -> FloatArray:
+    """Move a headcount towards the whole number to round it to, favouring the previous one."""
+    wanted = exact + carry + np.sign(previous - exact) / 2
+    low = np.floor(exact)
+    # The logistic curve keeps the order of the groups' claims without reaching the next whole number.
+    return np.where(exact > low, low + expit(wanted - low - 0.5), exact)
+
+
+def _round_to_total(wanted: FloatArray, total: FloatArray) -> IntArray:
     """Round the headcounts of staff groups by the largest remainder method.
 
-    The rounded total over groups (the first axis) is preserved.
+    The groups (the first axis) add up to the rounded ``total``.
     """
     low = np.maximum(np.floor(wanted), 0)
-    more = np.round(wanted.sum(axis=0)) - low.sum(axis=0)
+    more = np.round(total) - low.sum(axis=0)
     rank = np.argsort(np.argsort(low - wanted, axis=0, kind="stable"), axis=0, kind="stable")
     return np.asarray(low + (rank < more), np.int64)
 
@@ -506,14 +576,15 @@ def smooth_headcounts(people: FloatArray) -> IntArray:
     """Round average staff counts to whole numbers that change as rarely as possible over time.
 
     The integers change when the total is off by about one person, or when a smaller error in the total or in
-    one group has persisted.
+    one group has persisted. They never exceed the peak, rounded up.
 
     Parameters
     ----------
     people : shape (groups, steps).
     """
     counts = np.zeros(people.shape, np.int64)
-    now, carry = _round_preserving_total(people[:, 0]), np.zeros(people.shape[0])
+    peak = np.ceil(people.sum(axis=0).max().round(6))
+    now, carry = _round_to_total(people[:, 0], people[:, 0].sum()), np.zeros(people.shape[0])
     for step, wanted in enumerate(people.T):
         error = carry + wanted - now
         exceeds_tolerance = (
@@ -521,7 +592,9 @@ def smooth_headcounts(people: FloatArray) -> IntArray:
             or abs(float(error.sum())) > _MAX_CARRIED_ERROR
         )
         if exceeds_tolerance or np.abs(error).max() > 2 * _MAX_CARRIED_ERROR:
-            now = _round_preserving_total(np.maximum(wanted + carry, 0))
+            owed = np.clip(wanted + carry, 0, np.ceil(people.max(axis=1)))
+            owed *= peak / max(owed.sum(), peak, 1)
+            now = _round_to_total(owed, owed.sum())
         carry = np.clip(carry + wanted - now, -_MAX_CARRIED_ERROR, _MAX_CARRIED_ERROR)
         counts[:, step] = now
     return counts

@@ -19,7 +19,7 @@ from journeysim.calibration.estimation.likelihoods import (
     fit_durations,
     fit_patience,
 )
-from journeysim.calibration.estimation.presence import BRIEF_GAP_S
+from journeysim.calibration.estimation.presence import BRIEF_GAP_S, add_wrap_up_limits
 from journeysim.utils.units import FloatArray
 
 ANY = ""
@@ -192,7 +192,7 @@ def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
     """Fit the wrap-up time, during which a server remains busy after the customer has left.
 
     Recorded wrap-up times are used if available. Otherwise, wrap-up is estimated from the gaps between a
-    server's services during which the next customer was already waiting.
+    server's services during which the next customer was waiting; see `add_wrap_up_limits`.
 
     Parameters
     ----------
@@ -205,8 +205,10 @@ def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
         and tickets["after_s"].sum() > 0
     ):
         return ServiceFit(fit_durations(tickets["after_s"].drop_nulls().to_numpy()))
-    while_waiting = pl.col("next_wait_s") > pl.col("gap_s")
-    gaps = tickets.filter(pl.col("gap_s").is_between(0, BRIEF_GAP_S), while_waiting)["gap_s"].to_numpy()
+    # Requiring a wait throughout the gap would miss long wrap-ups, during which colleagues clear the queue.
+    while_waiting = pl.col("next_wait_s") > pl.col("gap_s").clip(upper_bound=BRIEF_GAP_S)
+    is_wrap_up = pl.col("gap_s").is_between(0, pl.col("longest_wrap_up_s"))
+    gaps = add_wrap_up_limits(tickets).filter(is_wrap_up, while_waiting)["gap_s"].to_numpy()
     return ServiceFit(fit_durations(gaps)) if gaps.size >= MIN_SAMPLE_SIZE and gaps.mean() >= 1 else None
 
 
