@@ -45,9 +45,10 @@ from journeysim.calibration.validation.prediction import (
 )
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, suggest_name
-from journeysim.journey.load import load_journey
 from journeysim.journey.schema.limitations import Limitation
-from journeysim.journey.yaml.reader import read_document
+from journeysim.journey.yaml.inner_map import (
+    read_map_data,
+)
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
@@ -64,6 +65,7 @@ from journeysim.review.realised_effects import (
     find_implemented_options,
 )
 from journeysim.running.processes import open_pool
+from journeysim.scenario.options import load_map
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.column_names import CUSTOM_NAMES_FILE
 from journeysim.tables.logs.branches import BranchRows, split_by_branch
@@ -246,7 +248,7 @@ def _validate_existing_map(
     is simply refitted.
     """
     try:
-        journey = load_journey(path)
+        journey = load_map(path)
         fitted = get_fitted_days(journey)
         if not fitted:
             return None, None
@@ -448,7 +450,7 @@ def _evaluate_implemented_options(
     """
     maps = {branch.path for branch in branches if branch.path.is_file()}
     implemented, problems = find_implemented_options(folder, maps)
-    groups = {name for path in maps for name in read_document(path).data.get("staff", ())}
+    groups = {name for path in maps for name in read_map_data(path).get("staff", ())}
     problems |= find_unmatched_wages(folder, groups)
     control_arrivals = sum(
         (Counter(branch.arrivals) for branch in branches if branch.path not in implemented), Counter[date]()

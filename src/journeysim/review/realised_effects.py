@@ -42,10 +42,15 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.recorded_days import build_replay_journey, use_recorded_days, use_typical_days
+from journeysim.journey.yaml.inner_map import (
+    has_inner_map,
+    read_map_text,
+)
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
 from journeysim.market.money import compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.options import load_map
 from journeysim.scenario.scenario_loader import ALL_BRANCHES, load_scenario
 from journeysim.utils.files import make_folder, write_json
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
@@ -185,7 +190,7 @@ def find_implemented_options(
     name.
     """
     implemented, problems = dict[Path, list[ImplementedChange]](), dict[str, str]()
-    for question in sorted({*folder.glob("*.yaml")}.difference(maps, [folder / SETTINGS_FILE])):
+    for question in sorted({*folder.glob("*.yaml")} - {folder / SETTINGS_FILE}):
         try:
             document = gather_changes(read_document(question), []).data
             map_name = str(document.get("journey") if isinstance(document, dict) else None)
@@ -194,12 +199,13 @@ def find_implemented_options(
                     "`implemented_on` applies to a change in one branch: move the option to a scenario for "
                     "that branch"
                 )
-            journey = folder / map_name
+            journey = question if has_inner_map(document) else folder / map_name
             if journey not in maps:
                 continue
             scenario = load_scenario(question)
         except InputError as error:
-            problems[question.name] = error.problems[0].sentence
+            if question not in maps:  # whose problems the fit reports
+                problems[question.name] = error.problems[0].sentence
             continue
         forecasts = load_forecasts(question)
         options = [
@@ -280,11 +286,11 @@ def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
 
     The result uses the same names as the existing map, ``journey``.
     """
-    language = load_journey(journey).spoken()
+    language = load_map(journey).spoken()
     fit = translate_fit_names(language, fit_branch(rows))
     write_map(path, fit, [], recorded=(fit.steps, fit.presence), language=language)
     written = path.read_text(encoding="utf-8")
-    names = merge_map(read_last_fitted_map(journey), journey.read_text(encoding="utf-8-sig"), written).names
+    names = merge_map(read_last_fitted_map(journey), read_map_text(journey), written).names
     path.write_text(rename_in_map(written, names), encoding="utf-8")
     return load_journey(path)
 

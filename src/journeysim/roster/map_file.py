@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date
@@ -13,20 +14,30 @@ from journeysim.errors import InputError
 from journeysim.journey.calendar.days import is_by_day, parse_day_terms
 from journeysim.journey.load import parse_journey
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.recorded_days import is_roster_unchanged
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import to_day_keys
 from journeysim.journey.schema.sketch import to_short_map
+from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.journey.yaml.editor import (
     compose,
     find_last_node,
     format_yaml_value,
     node_to_data,
+    replace_entry,
     replace_spans,
 )
-from journeysim.journey.yaml.reader import read_document
+from journeysim.journey.yaml.inner_map import (
+    extract_map,
+    has_inner_map,
+    replace_map,
+)
+from journeysim.journey.yaml.reader import parse_document, read_document
 from journeysim.journey.yaml.spelling import choose_like, respell_text
+from journeysim.scenario.options import build_baseline_map
+from journeysim.scenario.scenario_loader import scenario_from_document
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import WEEKDAYS, format_time
@@ -96,16 +107,18 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     Returns
     -------
     The file that was written, and whether it is the original file, in which case only the rosters have
-    changed. If the map cannot be edited in place, it is left unchanged and the whole map is written, without
-    comments, to a new file in the same folder.
+    changed. If the map cannot be edited in place, or its scenario's changes conflict with the new rosters, it
+    is left unchanged and the whole map is written, without comments, to a new file in the same folder.
     """
     check_edit(path)
     raw = path.read_bytes().decode("utf-8-sig")
     document = read_document(path)
-    data = document.data
-    in_scenario = "scenario" in data
-    journey = parse_journey(to_yaml(data["journey"]) if in_scenario else raw, str(path), path.parent)
+    in_scenario, map_text = has_inner_map(document.data), extract_map(raw)
+    journey = parse_journey(map_text, str(path), path.parent)
     groups = {split_path(where)[1]: group for where, group in patches.items()}
+    if in_scenario:
+        raw = _move_shifts_to_options(raw, document, journey, groups)
+        raw = _drop_shared_rosters(raw, document, groups)
     # Any other changes that the scenario makes to these groups stay in the scenario.
     changes = {
         where: _merge_roster(journey.document.data["staff"].get(name, {}), groups[name])
@@ -120,9 +133,11 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     }
     if "recorded" in wanted:
         wanted = {**wanted, "recorded": {**wanted["recorded"], "staff": recorded}}
-    is_editable = all(isinstance(data.get("staff", {}).get(name), dict) for name in groups)
-    text = replace_rosters(raw, data, groups, recorded) if is_editable else raw
-    if _parse_map_data(text, path) == wanted:
+    for name in groups:
+        map_text = _spell_out_group(map_text, name)
+    map_text = replace_rosters(map_text, parse_document(map_text, str(path)).data, groups, recorded)
+    text = replace_map(raw, map_text)
+    if _parse_map_data(map_text, path) == wanted and (not in_scenario or _runs_with(groups, text, path)):
         write_atomically(path, text.encode())
         return path, True
     new_path = path.with_name(f"{path.stem}-shifts.yaml")
@@ -134,6 +149,66 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
         ).encode(),
     )
     return new_path, False
+
+
+def _move_shifts_to_options(
+    text: str, scenario: Document, journey: Journey, groups: Mapping[str, Any]
+) -> str:
+    """Let each option that adds people to a replaced shift add that shift, with these people, instead."""
+    scenario = gather_changes(scenario, [])
+    for option in get_entries(scenario.data, "options"):
+        loc = ("options", option, "set")
+        for path, change in get_entries(scenario.data, *loc).items():
+            match split_path(path):
+                case ("staff", name, "shifts", shift, "people") if re.fullmatch(r"\+\d+", str(change)):
+                    old = get_entries(journey.document.data, "staff", name, "shifts", shift)
+                    if old and name in groups and shift not in get_entries(groups, name, "shifts"):
+                        key = format_yaml_value(path.removesuffix(".people"))
+                        added = format_yaml_value(old | {"people": int(change)})
+                        text = replace_entry(text, scenario.trace((*loc, path)), f"{key}: {added}")
+    return text
+
+
+def _drop_shared_rosters(text: str, scenario: Document, groups: Collection[str]) -> str:
+    """Remove a scenario's shared changes to these groups' rosters, which the new rosters supersede."""
+    rosters = {("staff", name, key) for name in groups for key in StaffGroup.list_keys("roster")}
+    for section in ("set", "add"):
+        for path in get_entries(scenario.data, section):
+            if tuple(split_path(path)[:3]) in rosters:
+                text = replace_entry(text, (section, path))
+    return text
+
+
+def _runs_with(groups: Mapping[str, Any], text: str, path: Path) -> bool:
+    """Return whether an edited scenario is valid, and its baseline has the rosters of these groups."""
+    try:
+        scenario = parse_document(text, str(path), path.parent)
+        scenario_from_document(scenario)
+        staff = build_baseline_map(scenario, []).document.data["staff"]
+    except InputError:
+        return False
+    keys = StaffGroup.list_keys("roster")
+    return all(get_entries(staff, name).get(key) == groups[name].get(key) for name in groups for key in keys)
+
+
+def _spell_out_group(text: str, name: str) -> str:
+    """Return a map's text with keys for a staff group that is only a number, empty or not listed."""
+    node, keys = compose(text), ("staff", name)
+    placeholder = {"staff": {name: {"count": 0}}}
+    for depth, key in enumerate(keys, 1):
+        value = format_yaml_value(get_entries(placeholder, *keys[:depth]))
+        inner = next((each for written, each in node.value if written.value == key), None)
+        if inner is None:
+            last = node.value[-1][0].start_mark
+            separator = ", " if node.flow_style else "\n" + " " * last.column
+            entry = f"{format_yaml_value(key)}: {value}{separator}"
+            return replace_spans(text, [(last.index, last.index, entry)])
+        if not get_entries(node_to_data(inner)):
+            return replace_spans(
+                text, [(inner.start_mark.index, find_last_node(inner).end_mark.index, value)]
+            )
+        node = inner
+    return text
 
 
 def replace_rosters(

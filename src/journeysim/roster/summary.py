@@ -31,6 +31,7 @@ from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import write_shifts
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 from journeysim.scenario.scenario import Scenario
+from journeysim.scenario.scenario_loader import is_scenario
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.utils.units import format_duration, format_time
 
@@ -238,7 +239,13 @@ def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
     """Write proposed staff shifts into a journey map file and return a message naming the file."""
     if staffing.keeps_today:
         return _("Nothing was written, because today's roster should be kept")
+    in_scenario = is_scenario(path)
     path, in_place = write_shifts(path, staffing.patches)
+    if in_scenario and not in_place:
+        return _(
+            "The scenario was not edited, because its set or options change the old roster. The map with the "
+            "new shifts was written to {path}"
+        ).format(path=path)
     message = (
         _("Written to {path}")
         if in_place

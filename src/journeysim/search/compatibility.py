@@ -93,4 +93,5 @@ def write_shifts(scenario: Path, patches: Mapping[str, Any]) -> tuple[Path, bool
     -------
     See `journeysim.roster.map_file.write_shifts`.
     """
-    return write_into_map(Path(load_scenario(scenario).baseline_option.journey.file), patches)
+    document = load_scenario(scenario).baseline_option.journey.document
+    return write_into_map(Path(document.where(()).file), patches)

@@ -40,7 +40,11 @@ from journeysim.journey.yaml.editor import (
     node_to_data,
     parse_entries,
 )
-from journeysim.journey.yaml.reader import parse_leniently, read_document
+from journeysim.journey.yaml.inner_map import (
+    read_map_data,
+    read_map_text,
+)
+from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.journey.yaml.spelling import choose_like, respell_text
 
@@ -247,8 +251,8 @@ def read_last_fitted_map(path: Path) -> str | None:
     """
     if not path.is_file():
         return None
-    edited_text = path.read_text(encoding="utf-8-sig")
-    log = get_nested(read_document(path).data, ("recorded", "arrivals", "from_log", "file"))
+    log = get_nested(read_map_data(path), ("recorded", "arrivals", "from_log", "file"))
+    edited_text = read_map_text(path)
     of_original = path.parent / f"{str(log).removesuffix('-arrivals.csv')}-fitted{path.suffix}"
     for file in (get_companion_path(path, "fitted"), of_original):
         if file.is_file() and _is_merge_base(written := file.read_text(encoding="utf-8"), edited_text):
@@ -263,7 +267,7 @@ def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChange
     """
     if not path.is_file():
         return {}
-    written, edited_text = read_last_fitted_map(path), path.read_text(encoding="utf-8-sig")
+    written, edited_text = read_last_fitted_map(path), read_map_text(path)
     names = {} if written is None else detect_user_renames(written, edited_text)
     needs, known = names.get("needs", {}), parse_section(edited_text, "needs")
     former = {new: name for old, new in renamed_needs.items() if (name := needs.get(old, old)) in known}

@@ -58,6 +58,20 @@ def set_line(text: str, key: str, line: str, section: str = "") -> str:
     return replace_spans(text, [edit])
 
 
+def replace_entry(text: str, loc: Sequence[str | int], new: str = "") -> str:
+    """Replace or remove the key at ``loc`` with its value, if it is there, keeping the comment after it."""
+    owner = key = value = compose(text)
+    for part in loc:
+        owner = value
+        key, value = next((entry for entry in owner.value if entry[0].value == part), (None, None))
+        if key is None:
+            return text
+    rest = text[find_last_node(value).end_mark.index :]
+    if not new and len(owner.value) == 1 and not owner.flow_style:
+        new = "{}"
+    return text[: key.start_mark.index] + new + (rest if new else rest.lstrip(" ,"))
+
+
 def _find_line_end(text: str, start: int) -> int:
     return start + len(re.split(r"[\r\n]", text[start:], maxsplit=1)[0])
 
