@@ -32,7 +32,7 @@ EVIDENCE_WINDOW_S = 3600
 _CELL_S = 10
 _FAR_CELL = 10**9
 _DAYS_PER_BATCH = 500
-_WRAP_UP_SPREADS = 12
+_WRAP_UP_SPREADS = 16
 """How far a wrap-up may exceed the median, in distances from the lower quartile to the median.
 
 This covers over 99% of exponential times. The upper quartile is not used because breaks distort it.
@@ -584,6 +584,7 @@ def smooth_headcounts(people: FloatArray) -> IntArray:
     """
     counts = np.zeros(people.shape, np.int64)
     peak = np.ceil(people.sum(axis=0).max().round(6))
+    limits = np.ceil(people.max(axis=1)) - 1e-9  # just below, so that rounding up cannot pass them
     now, carry = _round_to_total(people[:, 0], people[:, 0].sum()), np.zeros(people.shape[0])
     for step, wanted in enumerate(people.T):
         error = carry + wanted - now
@@ -592,9 +593,9 @@ def smooth_headcounts(people: FloatArray) -> IntArray:
             or abs(float(error.sum())) > _MAX_CARRIED_ERROR
         )
         if exceeds_tolerance or np.abs(error).max() > 2 * _MAX_CARRIED_ERROR:
-            owed = np.clip(wanted + carry, 0, np.ceil(people.max(axis=1)))
+            owed = np.maximum(wanted + carry, 0)
             owed *= peak / max(owed.sum(), peak, 1)
-            now = _round_to_total(owed, owed.sum())
+            now = _round_to_total(np.minimum(owed, limits), owed.sum())
         carry = np.clip(carry + wanted - now, -_MAX_CARRIED_ERROR, _MAX_CARRIED_ERROR)
         counts[:, step] = now
     return counts
