@@ -8,7 +8,7 @@ import re
 import pytest
 
 TOTALS = "月份,客群,期初客户数,流失客户数,备注\n2026-01,贵宾,1000,10,甲\n2026-01,普通,3000,60,乙\n"
-DEPARTURES = "Cohort,Size,Month 1,Month 2,Month 3\n2026-01,1000,19,21,18\n"
+GROWING_COHORT = "Cohort,Size,Month 1,Month 2,Month 3\n2026-01,1000,900,910,800\n"
 
 
 def test_json_names_the_files_and_the_reading(cli):
@@ -30,11 +30,11 @@ def test_chinese_output_has_no_english_sentences(cli):
 
 @pytest.mark.parametrize("command", [("fit-churn",), ("fit", "--customers")])
 def test_hint_resolves_an_ambiguous_table(cli, command):
-    (cli.folder / "c.csv").write_text(DEPARTURES)
+    (cli.folder / "c.csv").write_text(GROWING_COHORT)
     refused = cli(*command, "c.csv", "-o", "mine.yaml")
-    assert (refused.returncode, "--measure lost" in refused.stderr) == (2, True)
+    assert (refused.returncode, "--measure remaining" in refused.stderr) == (2, True)
     assert not (cli.folder / "mine.yaml").exists()
-    assert cli(*command, "c.csv", "-o", "mine.yaml", "--measure", "lost").returncode == 0
+    assert cli(*command, "c.csv", "-o", "mine.yaml", "--measure", "remaining").returncode == 0
     assert ((cli.folder / "mine.yaml").exists(), (cli.folder / "behaviour.yaml").exists()) == (True, False)
 
 

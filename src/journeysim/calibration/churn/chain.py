@@ -32,6 +32,7 @@ from journeysim.market.parameters.presets import load_behaviour
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.settings import MarketBranch
 from journeysim.running.tasks import build_market_task
+from journeysim.scenario.options import load_map
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import what_if
 from journeysim.tables.labels import fold_label
@@ -70,7 +71,7 @@ def add_chain(fit: CustomerFit, tickets: CustomerTickets | None, journey: str | 
     tables = [each.customers for each in fit.records if each.customers is not None]
     customers, new = pl.concat(tables) if tables else None, _Additions()
     ratio = survey = None
-    scenario = None if journey is None else what_if(journey)
+    scenario = None if journey is None else what_if(load_map(journey))
     if tickets is not None:
         row = _match_tickets(tickets, customers, new)
         assert customers is not None
@@ -305,8 +306,9 @@ def _add_tenures(customers: pl.DataFrame, new: _Additions) -> None:
 def simulate_customer_months(fit: CustomerFit) -> CustomerMonths:
     """Simulate the fit's map at the estimated ratio, and return its customers' waits and risks of leaving."""
     assert fit.journey is not None
-    market = {"customers": estimate_customers(what_if(fit.journey)), **fit.scenario.get("market", {})}
-    task = build_market_task(what_if(fit.journey, behaviour=fit, **{**fit.scenario, "market": market}))
+    journey = load_map(fit.journey)
+    market = {"customers": estimate_customers(what_if(journey)), **fit.scenario.get("market", {})}
+    task = build_market_task(what_if(journey, behaviour=fit, **{**fit.scenario, "market": market}))
     warm = warm_up_market(task.alternatives[0], RandomStreams(task.seed, 0), task.target_wait_min)
     effect = warm.option_state.wait_effect
     assert effect is not None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -20,8 +20,8 @@ from journeysim.calibration.churn.cells import (
 )
 from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.calibration.churn.records import ChurnRecords
-from journeysim.calibration.churn.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS
-from journeysim.calibration.churn.sheet_table import SheetTable
+from journeysim.calibration.churn.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS, STAYING_WORDS
+from journeysim.calibration.churn.sheet_table import Reading, SheetTable
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.tables.column_names import normalise_heading
@@ -30,10 +30,13 @@ from journeysim.tables.spreadsheets import Cell
 from journeysim.utils.units import FloatArray
 
 CUMULATIVE_WORDS = r"cumul|累计|累积"
+_RENEWAL_WORDS = r"renewal|previous|prior|\b(yoy|mom)\b|(year|month) (on|over) (year|month)|续[约费签]|环比"
+_NEGATIONS = r"\b(not|non) ?\w+|(in|de)activ\w*|[未不非]\w\w"
 _MEASURE_NAMES = {
     "remaining": gettext_noop("customers who remain"),
     "lost": gettext_noop("customers who left in each period"),
     "cumulative": gettext_noop("customers who have left so far"),
+    "renewed": gettext_noop("customers kept from the period before"),
 }
 _KIND_NAMES = {
     "counts": gettext_noop("counts"),
@@ -43,6 +46,8 @@ _KIND_NAMES = {
 _WHOLES = {"shares": 1, "percent": 100}
 _FEW_REMAINING = 0.2
 """The share of a cohort from which it can fall to 0 in one period, and to which it hardly falls at once."""
+_FALLS_PER_RISE = 3
+"""How many times further a curve must fall than rise for its rises to be customers who came back."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +84,8 @@ def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
     values = np.where(ages >= 0, grid.values, np.nan)
     if np.isnan(values).all():
         return None
-    measure, kind = _find_measure(table, grid, values), _find_value_kind(table, grid, values)
+    kind = _find_value_kind(table, grid, values)
+    measure = table.options.measure or _choose_measure(table, grid, values, kind)
     values = _drop_future_zeros(table, values, ages, joined, unit, measure)
     for at in grid.value_columns:
         table.meanings[at] = lazy_format(
@@ -182,26 +188,100 @@ def _infer_unit(
     return unit if unit and not is_months else table.guess_unit(ages.max())
 
 
-def _find_measure(table: SheetTable, grid: CohortGrid, values: FloatArray) -> str:
-    """Return whether the cells count the customers who remain or those who left; see `MEASURES`."""
-    if table.options.measure:
-        return table.options.measure
-    changes = np.diff(np.where(values == 0, np.nan, values), axis=1)
-    falls, rises = (changes < 0).any(), (changes > 0).any()
-    first = _get_first_values(values)
-    is_relative = not np.isnan(grid.sizes).all() or np.nanmax(values) < 1
-    if rises and not falls and is_relative:
-        return "cumulative"
-    # A title can mention churn above a table of the customers who remain.
-    is_small = (
-        np.nanmedian(first / (1 if np.nanmax(values) <= 1 else np.nan_to_num(grid.sizes, nan=1).clip(1)))
-        < _FEW_REMAINING
+def _choose_measure(table: SheetTable, grid: CohortGrid, values: FloatArray, kind: str) -> str:
+    """Return what the cells count, out of the `MEASURES` that their headings and arithmetic allow."""
+    changes = _find_changes(np.where(values == 0, np.nan, values))
+    is_small = _are_small(grid, values, kind)
+    is_relative = is_small or not np.isnan(grid.sizes).all() or np.nanmax(values) < 1
+    only_rises = is_relative and (changes > 0).any() and not (changes < 0).any()
+    others = ("lost", "cumulative", "renewed") if is_small else ("renewed", "lost", "cumulative")
+    order = dict.fromkeys(("cumulative" if only_rises else "remaining", "remaining", *others))
+    named, possible = (
+        _list_named_measures(table, grid, values, kind),
+        _list_possible_measures(grid, values, kind),
     )
-    if re.search(LEAVING_WORDS, grid.value_words) or (
-        is_small and re.search(LEAVING_WORDS, normalise_heading(table.title))
-    ):
-        return "cumulative" if re.search(CUMULATIVE_WORDS, grid.value_words) else "lost"
-    return "remaining"
+    measure = table.choose_reading([describe_measure(each, named & possible) for each in order])
+    if measure is None:
+        return next(each for each in order if each in named)  # refused later, with the cells at fault
+    if "remaining" in named and measure != "remaining" and not only_rises:
+        sentence = gettext_noop(
+            "{}: the figures rise, so they were read as {}. If customers come back, add --measure remaining."
+        )
+        table.add_warning(sentence, lazy_format(_MEASURE_NAMES[measure]))
+    return measure
+
+
+def describe_measure(measure: str, allowed: Collection[str]) -> Reading:
+    """Return one of the `MEASURES` as a reading, which is contradicted unless it is among the ``allowed``."""
+    meaning = lazy_format(_MEASURE_NAMES[measure])
+    return Reading(measure, meaning, f"--measure {measure}", measure not in allowed)
+
+
+def _find_changes(values: FloatArray) -> FloatArray:
+    """Return the changes within all cohorts, across empty cells and without zeros for future periods."""
+    return np.concatenate([np.diff(np.trim_zeros(row[~np.isnan(row)], "b")) for row in values])
+
+
+def _are_small(grid: CohortGrid, values: FloatArray, kind: str) -> bool:
+    """Return whether the first cells are a small part of their cohorts, as departures are."""
+    whole = _WHOLES.get(kind) or np.nan_to_num(grid.sizes, nan=1).clip(1)
+    return bool(np.nanmedian(_get_first_values(values) / whole) < _FEW_REMAINING)
+
+
+def _get_context(table: SheetTable, grid: CohortGrid) -> str:
+    """Return the words of the title, the corner, and labels such as "retention" that name every row."""
+    names = [*map(normalise_heading, table.get_cells(0) if table.source in grid.names else grid.names)]
+    are_headings = all(re.search(f"{STAYING_WORDS}|{_RENEWAL_WORDS}", name) for name in names)
+    corner = (
+        table.words[0] if re.search(STAYING_WORDS, table.words[0]) and not find_unit(table.header[0]) else ""
+    )
+    return " | ".join([normalise_heading(table.title), corner, *(names if are_headings else ())])
+
+
+def _list_named_measures(table: SheetTable, grid: CohortGrid, values: FloatArray, kind: str) -> set[str]:
+    """Return the measures that the headings do not contradict."""
+    staying, words = f"{STAYING_WORDS}|{_RENEWAL_WORDS}", grid.value_words
+    context = _get_context(table, grid)
+    # A title can mention churn above the customers who remain, so it counts only if their number agrees.
+    is_small = _are_small(grid, values, kind)
+    if re.search(LEAVING_WORDS, f"{words} {context}" if is_small else words):
+        return {"cumulative"} if re.search(CUMULATIVE_WORDS, words) else {"lost", "cumulative"}
+    if not is_small and not re.search(LEAVING_WORDS, context):
+        words = f"{words} {context}"
+    if not re.search(staying, re.sub(_NEGATIONS, "", words)):
+        return {*_MEASURE_NAMES}
+    if re.search(CUMULATIVE_WORDS, words):
+        return {"remaining"}
+    is_renewal = re.search(_RENEWAL_WORDS, words) and re.search(RATE_WORDS, words)
+    return {"renewed"} if is_renewal and not _starts_whole(values) else {"remaining", "renewed"}
+
+
+def _starts_whole(values: FloatArray) -> bool:
+    """Return whether a cohort starts with 100% or its size, as a curve does and a list of rates does not."""
+    first = _get_first_values(values)
+    return bool(((first == 1) | (first >= _WHOLES["percent"])).any())
+
+
+def _list_possible_measures(grid: CohortGrid, values: FloatArray, kind: str) -> set[str]:
+    """Return the measures under which no cohort grows, or loses more customers than it had."""
+    cohorts = [
+        _to_counts(_Cohort("", np.flatnonzero(seen) * 1.0, row[seen], size, is_relative=False), kind)
+        for row, seen, size in zip(values, ~np.isnan(values), grid.sizes, strict=True)
+        if seen.any()
+    ]
+    changes = _find_changes(values)
+    rise, fall = changes.clip(min=0).sum(), -changes.clip(max=0).sum()
+    is_curve = fall > _FALLS_PER_RISE * rise
+    is_within = all(each.values.max() <= each.size + 1e-6 for each in cohorts)
+    # Shares that fall from 100%, or fall apart from a few who came back, follow one group of customers.
+    can_be_rates = kind != "counts" and is_within and not (is_curve and (rise or _starts_whole(values)))
+    is_possible = {
+        "remaining": not rise,
+        "renewed": can_be_rates,
+        "lost": all(each.values.sum() <= each.size + 1e-6 for each in cohorts),
+        "cumulative": is_within and not fall,
+    }
+    return {measure for measure, holds in is_possible.items() if holds}
 
 
 def _get_first_values(values: FloatArray) -> FloatArray:
@@ -218,12 +298,12 @@ def _find_value_kind(table: SheetTable, grid: CohortGrid, values: FloatArray) ->
         return "shares"
     first, sizes = _get_first_values(values), grid.sizes[~np.isnan(grid.sizes)]
     first = first[~np.isnan(first)]
-    is_named = re.search(
-        f"{PERCENT_WORDS}|{RATE_WORDS}", f"{grid.value_words} {normalise_heading(table.title)}"
-    )
+    words = f"{grid.value_words} {_get_context(table, grid)}"
+    is_named = re.search(f"{PERCENT_WORDS}|{RATE_WORDS}", words)
     is_implied = (
         (first == 100).all()
         or (later % 1 > 0).any()
+        or ("retention" in words and not sizes.size and (_find_changes(values) > 0).any())
         or (sizes.size and sizes.min() > 200 and first.min() > 50)
     )
     return "percent" if later.max(initial=0) <= 100 and (is_named or is_implied) else "counts"
@@ -243,7 +323,7 @@ def _drop_future_zeros(
     dates = _to_positions(joined, unit)[:, None] + ages
     if len({*joined} - {None}) > 1:
         is_future &= dates > np.nanmax(np.where(is_filled, dates, -np.inf)) + unit / 2
-    elif measure == "remaining":
+    elif measure in ("remaining", "renewed"):
         lowest, highest = np.where(is_filled, values, np.inf).min(axis=1), np.nan_to_num(values).max(axis=1)
         is_future &= (lowest > _FEW_REMAINING * highest)[:, None]
     else:
@@ -282,9 +362,17 @@ def _to_counts(cohort: _Cohort, kind: str) -> _Cohort:
 
 
 def _count_remaining(cohort: _Cohort, measure: str) -> _Cohort:
-    """Convert counts of departures to counts of the customers who remain."""
+    """Convert departures or retention rates to counts of the customers who remain."""
     if measure == "remaining":
         return cohort
+    if measure == "renewed":
+        if not cohort.values.max() <= cohort.size:
+            hint = "check the cohort's size, and say what the cells count with --measure and --values"
+            raise DataFileError("file", "retention rates of up to 100% are required", cohort.name, hint)
+        # A rate in period 0 is that of the first period, unless it only marks the start.
+        is_from_zero = cohort.ages[0] == 0 and cohort.values[0] < cohort.size
+        ages = cohort.ages + (cohort.ages[:2].max() if is_from_zero else 0)
+        return replace(cohort, ages=ages, values=cohort.size * np.cumprod(cohort.values / cohort.size))
     if np.isnan(cohort.size):
         hint = (
             "add a column with the size of each cohort, or --measure remaining if the cells count those who "
@@ -330,8 +418,9 @@ def _tabulate(table: SheetTable, cohort: _Cohort, segment: str) -> LifeTable:
                 "{}: {:g}, then {:g}", cohort.name, *cohort.values[rises[0] - 1 : rises[0] + 1]
             )
             hint = (
-                "if the cells count those who left, add --measure lost or --measure cumulative; if customers "
-                "come back, add --measure remaining to use the lowest count so far"
+                "if the cells count those who left, add --measure lost or --measure cumulative; if they are "
+                "retention rates per period, add --measure renewed; if customers come back, add --measure "
+                "remaining to use the lowest count so far"
             )
             raise DataFileError("file", "a cohort cannot grow", found, hint)
         table.add_note(gettext_noop("{}: where a cohort grows, its lowest count so far was used."))

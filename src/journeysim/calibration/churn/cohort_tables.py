@@ -4,19 +4,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 import numpy as np
 
 from journeysim.calibration.churn.cells import find_unit, name_unit, parse_age, parse_periods
-from journeysim.calibration.churn.cohort_grid import CUMULATIVE_WORDS, CohortGrid, read_grid
+from journeysim.calibration.churn.cohort_grid import CUMULATIVE_WORDS, CohortGrid, describe_measure, read_grid
 from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.plain_text import parse_number
 from journeysim.tables.spreadsheets import format_cell
 
 _MAX_FIRST_AGE = 30
@@ -136,17 +137,22 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     if axis is None or sum(parse_age(cell) is not None for cell in table.header) > 1:
         return None
     size = table.find("size", is_count) if cohort is not None else None
-    closed, segment = table.find("closed", is_count), table.find_segment()
+    closed = table.find("closed", lambda at: is_count(at) and not table.has_shares(at))
+    segment = table.find_segment()
     table.merge_spellings(segment, cohort, axis)
     remaining = table.find("remaining", is_count)
     if cohort is None:
         if not _is_by_age(table, axis):
             return None
         if (leavers := _find_life_table_leavers(table, remaining, closed)) is not None:
-            return _read_life_table(table, axis, remaining, leavers, segment)
-        if segment is None and not (
-            remaining is not None and any(re.search(RATE_WORDS, words) for words in table.words)
-        ):
+            if leavers == closed or not _are_rates_cumulative(table, axis, leavers):
+                return _read_life_table(table, axis, remaining, leavers, segment)
+            table.options = replace(table.options, measure="cumulative")
+            table.meanings = {at: how for at, how in table.meanings.items() if at != remaining}
+            remaining = leavers
+        headings = " | ".join(table.words)
+        has_rates = remaining is not None and re.search(f"{RATE_WORDS}|retention", headings)
+        if segment is None and not has_rates and not re.search(LEAVING_WORDS, headings):
             return None  # each column is a cohort
     value, size = _choose_value_and_size(table, remaining, closed, size)
     if value is None:
@@ -185,8 +191,22 @@ def _is_by_age(table: SheetTable, axis: int) -> bool:
 def _find_life_table_leavers(table: SheetTable, remaining: int | None, closed: int | None) -> int | None:
     """Find the column that says how many of those who reached each tenure then left, or what share."""
     if closed is not None and remaining is not None:
-        return closed
+        return None if re.search(CUMULATIVE_WORDS, table.words[closed]) else closed
     return table.find("churn_rate", lambda at: not re.search(CUMULATIVE_WORDS, table.words[at]))
+
+
+def _are_rates_cumulative(table: SheetTable, axis: int, at: int) -> bool:
+    """Return whether churn rates by tenure are the share lost so far, and not that of each period."""
+    rows = [row for row in table.rows if parse_age(row[axis]) is not None and row[at] is not None]
+    columns = np.array([[*map(parse_number, row)] for row in rows], np.float64).T
+    if len(rows) <= 2 or not (np.diff(columns[at]) > 0).all():
+        return False
+    kept = 1 - columns[at] / (100 if columns[at].max() > 1 else 1)
+    # Another column can show the same customers falling from 100% by just these shares.
+    is_mirrored = any(each[0] > 0 and np.allclose(each / each[0], kept, atol=1e-3) for each in columns)
+    allowed = ("cumulative",) if is_mirrored else ("lost", "cumulative")
+    readings = [describe_measure(each, allowed) for each in ("lost", "cumulative")]
+    return (table.options.measure or table.choose_reading(readings)) == "cumulative"
 
 
 def _choose_value_and_size(
@@ -261,7 +281,7 @@ def _read_life_table(
         np.nan_to_num(table.read_numbers(count), nan=100),
         np.nan_to_num(table.read_numbers(closed)),
     )
-    if count is None or re.search(RATE_WORDS, table.words[closed]):
+    if count is None or re.search(RATE_WORDS, table.words[closed]) or table.has_shares(closed):
         lost *= at_risk / (100 if lost.max() > 1 or table.options.values == "percent" else 1)
     unit = (
         table.options.period_months

@@ -212,6 +212,8 @@ def _is_within(table: SheetTable, entry: int, tenure: int) -> bool:
 
 def _parse_flag(cell: Cell, yes_means_leaving: bool | None) -> bool | None:
     """Return whether a cell says that the customer has left, or None if it is not recognised."""
+    if (parse_number(cell) or 0) % 1 > 0:
+        return None
     words = re.sub(r"^\d+ (?=\D)", "", normalise_heading(cell))  # a code, as in "1 - closed"
     for pattern, meaning in (
         (_CHURNED_STATUS, True),
@@ -235,7 +237,8 @@ def _find_flag(table: SheetTable) -> tuple[int | None, bool | None]:
             known = sum(
                 n for cell, n in cells.most_common(10) if _parse_flag(cell, means_leaving) is not None
             )
-            return 2 * known > cells.total()
+            is_curve = table.has_shares(at) and known < (1 - _FEW_ROWS) * cells.total()
+            return 2 * known > cells.total() and not is_curve
 
         if (at := table.find(role, is_flag)) is not None:
             return at, roles[role]

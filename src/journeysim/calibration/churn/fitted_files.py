@@ -16,7 +16,6 @@ import numpy as np
 
 from journeysim.answer.assumed_customers import estimate_customers
 from journeysim.errors import InputError
-from journeysim.journey.load import load_journey
 from journeysim.journey.yaml.editor import set_line
 from journeysim.journey.yaml.reader import parse_document, read_document
 from journeysim.journey.yaml.scalars import sanitise_name
@@ -30,6 +29,7 @@ from journeysim.market.parameters.presets import (
     list_parameters,
     load_behaviour_document,
 )
+from journeysim.scenario.options import load_map
 from journeysim.scenario.scenario_loader import what_if
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
@@ -118,7 +118,7 @@ def _is_unedited(path: Path) -> bool:
 
 def _build_scenario(fit: CustomerFit, behaviour: Path) -> dict[str, Any]:
     """Return a market scenario that compares today with one more person in the first staff group."""
-    journey = load_journey(fit.journey or _EXAMPLE_MAP)
+    journey = load_map(fit.journey or _EXAMPLE_MAP)
     segments = {sanitise_name(each.name): each for each in fit.segments}
     scenario: dict[str, Any] = {
         "scenario": "Our own churn",

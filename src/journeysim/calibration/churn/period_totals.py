@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+from dataclasses import replace
 from datetime import date
 
 import numpy as np
@@ -18,13 +19,16 @@ from journeysim.calibration.churn.cells import (
     parse_periods,
     to_calendar_months,
 )
+from journeysim.calibration.churn.cohort_grid import describe_measure
 from journeysim.calibration.churn.life_tables import LifeTable, pool_tables
 from journeysim.calibration.churn.records import ChurnRecords
-from journeysim.calibration.churn.roles import PERCENT_WORDS, RATE_WORDS
-from journeysim.calibration.churn.sheet_table import SheetTable
+from journeysim.calibration.churn.roles import PERCENT_WORDS, RATE_WORDS, ROLES
+from journeysim.calibration.churn.sheet_table import Reading, SheetTable
+from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.tables.column_names import normalise_heading
+from journeysim.tables.faults import DataFileError
 from journeysim.tables.plain_text import format_short_list
 from journeysim.tables.spreadsheets import Cell
 from journeysim.utils.units import FloatArray
@@ -44,7 +48,8 @@ _RATE_SPANS = {
     3.0: gettext_noop("{} per quarter"),
     12.0: gettext_noop("{} per year"),
 }
-_COUNTS = ("start", "end", "opened", "closed", "retained")
+_COUNTS = ("start", "end", "opened", "closed", "retained", "total")
+_GROUP = ("segment", "branch")
 _SURVEYS = {"satisfied": "satisfied", "nps": "promoter_score"}
 
 
@@ -77,14 +82,7 @@ def _find_figures(table: SheetTable) -> dict[str, int | None]:
     at["churn_rate"] = (
         None if has_counts or at["retention_rate"] is not None else table.find("churn_rate", is_figure)
     )
-    if total is not None:
-        # Without departures, a single total gives them by its change since the period before.
-        at[
-            "end"
-            if at["closed"] is at["churn_rate"] is at["retention_rate"] is at["retained"] is None
-            else "start"
-        ] = total
-    return at
+    return at | {"total": total}
 
 
 def read_period_totals(table: SheetTable) -> ChurnRecords | None:
@@ -109,6 +107,7 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         "branch": [text or "" for text in table.get_texts(branch)],
         **{role: table.read_numbers(figures[role]) for role in _COUNTS},
         "rate": _read_rates(table, figures["churn_rate"], figures["retention_rate"], length),
+        "stated_rate": _peek_rates(table, length),
         **{name: _read_survey(table, figures[role], name) for role, name in _SURVEYS.items()},
     }).fill_nan(None)  # fmt: skip
     problem = gettext_noop("row {}: the same period appears twice")
@@ -119,9 +118,12 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         problem,
         hint,
     )
-    rows = _reconcile_counts(
-        table, _drop_future_periods(table, rows.sort("month", maintain_order=True)), length
-    )
+    rows = _drop_future_periods(table, rows.sort("month", maintain_order=True))
+    if figures["retention_rate"] is not None:
+        rows = _resolve_retention(table, rows, figures["retention_rate"])
+    if figures["total"] is not None:
+        rows = _resolve_total(table, rows, figures["total"], length)
+    rows = _reconcile_counts(table, rows, length)
     # The first row of totals at the end of each period only supplies the start of the second.
     gaps = rows.filter(
         ~pl.col("known"),
@@ -243,6 +245,18 @@ def _read_rates(table: SheetTable, churn: int | None, retention: int | None, len
     return np.asarray(1 - (shares if is_retention else 1 - shares) ** (length / span))
 
 
+def _peek_rates(table: SheetTable, length: float) -> FloatArray:
+    """Return the churn rates that are written beside counts of departures, without using their column."""
+    copy = replace(table, meanings={**table.meanings})
+    at = copy.find(
+        "churn_rate", lambda at: copy.has_numbers(at) and bool(re.search(RATE_WORDS, copy.words[at]))
+    )
+    try:
+        return _read_rates(copy, at, None, length)
+    except DataFileError:
+        return table.read_numbers(None)
+
+
 def _read_survey(table: SheetTable, at: int | None, name: str) -> FloatArray:
     """Return a survey's results as shares."""
     values = table.read_numbers(at)
@@ -254,7 +268,7 @@ def _read_survey(table: SheetTable, at: int | None, name: str) -> FloatArray:
 
 def _drop_future_periods(table: SheetTable, rows: pl.DataFrame) -> pl.DataFrame:
     """Drop the last periods if nobody left in them, although many did in each period before."""
-    lost = pl.coalesce(pl.col("closed").abs(), pl.col("rate") * pl.col("start").fill_null(math.inf))
+    lost = pl.coalesce(pl.col("closed").abs(), pl.col("rate") * pl.coalesce("start", "total", math.inf))
     is_past = pl.col("month") <= pl.col("month").filter(lost.fill_nan(0) != 0).max()
     is_future = (
         ~is_past & (lost.fill_nan(0) == 0) & (lost.filter(is_past).fill_nan(0).median() >= _MANY_DEPARTURES)
@@ -268,14 +282,76 @@ def _drop_future_periods(table: SheetTable, rows: pl.DataFrame) -> pl.DataFrame:
     return past
 
 
+def _follows_previous(length: float) -> pl.Expr:
+    return pl.col("month").diff().over(_GROUP) < 1.5 * length
+
+
+def _resolve_retention(table: SheetTable, rows: pl.DataFrame, at: int) -> pl.DataFrame:
+    """Read retention as a rate per period or, if it only falls from 100% and the user says so, as a curve."""
+    kept = 1 - pl.col("rate")
+    is_curve = (kept.first() == 1) & (kept.diff() <= 0).all()
+    if not rows.select(is_curve.over(_GROUP).fill_null(value=False).all()).item():
+        return rows
+    measures = ("renewed", "remaining")
+    readings = [describe_measure(each, measures) for each in measures]
+    if (table.options.measure or table.choose_reading(readings)) != "remaining":
+        return rows
+    table.meanings[at] = readings[1].meaning
+    return rows.with_columns(rate=(1 - kept / kept.shift().over(_GROUP)).fill_nan(None))
+
+
+def _measure_imbalance(rows: pl.DataFrame, role: str, length: float) -> float:
+    """Return the customers per period who are unaccounted for if the total is the ``start`` or ``end``."""
+    start, end = pl.col("total").shift().over(_GROUP), pl.col("total")
+    # Between two opening totals lie the flows of the earlier row, and between closing ones the later row's.
+    opened, closed, retained, rate, stated_rate = (
+        pl.col(name).shift(int(role == "start")).over(_GROUP)
+        for name in ("opened", "closed", "retained", "rate", "stated_rate")
+    )
+    lost = pl.coalesce(closed.abs(), rate * start, start - retained)
+    gap = pl.coalesce(
+        start + opened - lost - end,
+        stated_rate * start - lost,
+        (end - start + lost).clip(upper_bound=0),  # fewer than no new customers
+        (start + opened - end).clip(upper_bound=0),  # fewer than no departures
+    )
+    return float(rows.select(gap.abs().filter(_follows_previous(length)).mean()).item() or 0)
+
+
+def _resolve_total(table: SheetTable, rows: pl.DataFrame, at: int, length: float) -> pl.DataFrame:
+    """Read a plain total as the customers at the start or at the end of each period."""
+    given = {name for name in ("opened", "closed", "retained", "rate") if rows[name].count()}
+    # Without departures, a single total gives them by its change since the period before.
+    roles = ("start", "end") if given - {"opened"} else ("end", "start")
+    gaps = {role: _measure_imbalance(rows, role, length) for role in roles}
+    # Rounding and flows that are not listed, such as transfers, unbalance both readings.
+    unexplained = min(gaps.values())
+    heading = " ".join(str(table.header[at]).split())
+    readings = [
+        Reading(
+            role,
+            lazy_format(ROLES[role][0]),
+            format_shell_command(["--column", f"{role}={heading}"]),
+            gaps[role] > 2 * unexplained + 1,
+        )
+        for role in roles
+    ]
+    # Beside rates or survey results alone, the total only weights the periods.
+    role = table.choose_reading(readings if given - {"rate"} else []) or roles[0]
+    table.meanings[at] = lazy_format(ROLES[role][0])
+    if "opened" in given and unexplained > 1 + _BALANCE_TOLERANCE * np.nanmean(rows["total"].to_numpy()):
+        sentence = gettext_noop("{}: the totals fail to balance by {:,.0f} customers per period.")
+        table.add_warning(sentence, gaps[role])
+    return rows.with_columns(pl.col("total").alias(role))
+
+
 def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> pl.DataFrame:
     """Derive each period's initial customers and departures, and mark where both are ``known``."""
     start, end, opened, closed = map(pl.col, ("start", "end", "opened", "closed"))
-    group = ("segment", "branch")
-    follows = pl.col("month").diff().over(group) < 1.5 * length
+    follows = _follows_previous(length)
     derived = pl.coalesce(
         start,
-        pl.when(follows).then(end.shift(1).over(group)),
+        pl.when(follows).then(end.shift(1).over(_GROUP)),
         end + closed - opened,
         end + closed,
         pl.when(pl.col("rate").is_not_null()).then(end),
@@ -283,7 +359,7 @@ def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> p
     rows = rows.with_columns(
         start=derived,
         end=pl.coalesce(
-            end, pl.when(follows.shift(-1).over(group) & closed.is_null()).then(start.shift(-1).over(group))
+            end, pl.when(follows.shift(-1).over(_GROUP) & closed.is_null()).then(start.shift(-1).over(_GROUP))
         ),
     )
     rows = rows.with_columns(

@@ -64,8 +64,12 @@ def _read_source(source: Any, options: TableOptions) -> list[ChurnRecords]:
     }
     headers = [table.header for tables in sheets.values() for table in tables]
     headings = [format_cell(cell) or "" for header in headers for cell in header]
+    # A table with its periods across the top has its headings in the first column.
+    labels = [
+        row[0] for tables in sheets.values() for table in tables for row in table.rows[:_MAX_TRANSPOSED_ROWS]
+    ]
     for role, heading in options.columns.items():
-        if normalise_heading(heading) not in map(normalise_heading, headings):
+        if normalise_heading(heading) not in map(normalise_heading, [*headings, *labels]):
             problem = lazy_format("--column {}: the table has no such column", role)
             raise DataFileError("file", problem, heading, suggest_name(heading, headings))
     if not any(table.rows for tables in sheets.values() for table in tables):
@@ -157,6 +161,7 @@ def _read_sheet(tables: Sequence[SheetTable]) -> ChurnRecords | None:
     turned = [_transpose(table) for table in reversed(tables) if len(table.rows) <= _MAX_TRANSPOSED_ROWS]
     attempts += [(read_triangle, table) for table in turned]
     attempts += [(read_period_totals, table) for table in (*tables, *turned)]
+    attempts += [(read_long_cohorts, table) for table in turned]
     for read, table in attempts:
         if table.rows and (records := read(replace(table, meanings={}, notes=[], warnings=[]))):
             is_turned = read is read_triangle and any(table is each for each in turned)

@@ -12,7 +12,7 @@ from journeysim.calibration.churn.life_tables import LifeTable
 from journeysim.tables.cell_dates import DateOrder
 
 VALUE_KINDS = ("counts", "shares", "percent")
-MEASURES = ("remaining", "lost", "cumulative")
+MEASURES = ("remaining", "lost", "cumulative", "renewed")
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ LEAVING_WORDS = (
     r"churn|attrit|closed|closure|\blost|\bleft|leav|exit|cancel"
     r"|kundig|abgang|verloren|流失|销户|注销|离网"
 )
-_STAYING_WORDS = r"retain|retention|remain|surviv|active|留存|存量|保有|存续|剩余|在网|保留"
+STAYING_WORDS = r"retain|retention|remain|surviv|active|留存|存量|保有|存续|剩余|在网|保留"
 _JOINING_WORDS = r"join|open|sign ?up|acqui|onboard|regist|enrol|开户|入行|入网|注册|加入|开卡|获客"
 _TIME_WORDS = r"month|year|quarter|week|\bdays?\b|period|monat|jahr|月|年|季|周|期"
 _HOLDINGS = r"account|relationship|membership|subscription|service|stay"
@@ -49,7 +49,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     "churned": (gettext_noop("whether the customer left"), "churn", rf"{LEAVING_WORDS}|event|^(e|observed)$"),
     "active": (
         gettext_noop("whether the customer is still with the bank"),
-        rf"(?<!in)({_STAYING_WORDS})|censor|current|still|有效|在行",
+        rf"(?<!in)({STAYING_WORDS})|censor|current|still|有效|在行",
     ),
     "status": (gettext_noop("whether the customer left"), "status|state|状态"),
     "entry": (
@@ -91,7 +91,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     ),
     "remaining": (
         gettext_noop("customers who remain"),
-        _STAYING_WORDS,
+        STAYING_WORDS,
         rf"{_CUSTOMERS}s|risk|start|count|value|^n$|[户人]数",
     ),
     "period": (gettext_noop("period"), r"month|monat|月", rf"date|datum|时间|{_TIME_WORDS}"),
@@ -104,11 +104,17 @@ ROLES: dict[str, tuple[str, ...]] = {
         rf"^(?!.*({RATE_WORDS})).*({LEAVING_WORDS}|\bevents)",
     ),
     "churn_rate": (gettext_noop("churn rate"), rf"^(?=.*({RATE_WORDS})).*({LEAVING_WORDS})", LEAVING_WORDS),
-    "retention_rate": (gettext_noop("retention rate"), rf"retention|({_STAYING_WORDS}).*({RATE_WORDS})"),
+    "retention_rate": (gettext_noop("retention rate"), rf"retention|({STAYING_WORDS}).*({RATE_WORDS})"),
     "retained": (gettext_noop("customers who remain"), r"retained|留存"),
-    "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugang|新增|开户"),
-    "start": (gettext_noop("customers at the start"), r"start|begin|opening|anfang|[月期年季周]初"),
-    "end": (gettext_noop("customers at the end"), r"\bend|ende?\b|closing|[月期年季周]末"),
+    "opened": (
+        gettext_noop("new customers"),
+        r"opened|new|joine[dr]|acquired|\badd(s|ed|itions)\b|gained|neu|zugang|新增|开户",
+    ),
+    "start": (
+        gettext_noop("customers at the start"),
+        r"start|begin|opening|\bbo[pmqy]\b|anfang|[月期年季周]初",
+    ),
+    "end": (gettext_noop("customers at the end"), r"\bend|ende?\b|closing|\beo[pmqy]\b|[月期年季周][末底]"),
     "total": (
         gettext_noop("customers"),
         rf"^(?!.*({LEAVING_WORDS})).*(total|active|existing|{_CUSTOMERS}s|kunden|存量|总数|[客用]户数)",

@@ -38,6 +38,16 @@ _MAX_UNITLESS_YEARS = 15
 """Ages without a unit are read as years if none is larger than this, and otherwise as months."""
 
 
+@dataclass(frozen=True)
+class Reading:
+    """One thing that a table's figures could mean."""
+
+    name: str
+    meaning: str  # in words
+    flag: str  # what the user adds to choose it
+    is_contradicted: bool  # by the table's own headings or arithmetic
+
+
 @dataclass
 class SheetTable:
     """The cells below a header, for one attempt to read them in one layout."""
@@ -121,6 +131,11 @@ class SheetTable:
         """Return whether a column holds mostly numbers."""
         return _is_most([parse(cell) is not None for cell in self.sample_cells(at)])
 
+    def has_shares(self, at: int) -> bool:
+        """Return whether a column holds shares of a whole, which are neither counts nor yes and no."""
+        numbers = {*map(parse_number, self.sample_cells(at))} - {0, 1}
+        return _is_most([0 < each < 1 for each in numbers if each is not None])
+
     def has_dates(self, at: int) -> bool:
         """Return whether a column holds mostly dates or calendar periods."""
         if re.search(COUNT_WORDS, self.words[at]) and self.has_numbers(at):
@@ -193,6 +208,15 @@ class SheetTable:
 
     def _name_column(self, at: int) -> str:
         return format_cell(self.header[at]) or f"#{at + 1}"
+
+    def choose_reading(self, readings: Sequence[Reading]) -> str | None:
+        """Return the name of the first reading that is not contradicted, and note how to choose another."""
+        possible = [each for each in readings if not each.is_contradicted]
+        if len(possible) > 1:
+            hints = (lazy_format("for {}, add {}", each.meaning, each.flag) for each in possible[1:])
+            sentence = gettext_noop("{}: the figures were read as {} ({}).")
+            self.add_note(sentence, possible[0].meaning, join_messages(hints))
+        return possible[0].name if possible else None
 
     def guess_unit(self, largest_age: float) -> float:
         """Return the likely unit of ages in months if nothing names it, and warn of the guess."""

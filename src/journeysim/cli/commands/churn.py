@@ -74,7 +74,8 @@ def fit_churn(
         str | None,
         typer.Option(
             metavar="KIND",
-            help="Whom a cohort's cells count: remaining, lost (in each period) or cumulative (lost so far).",
+            help="Whom a cohort's cells count: remaining, lost (in each period), cumulative (lost so far) "
+            "or renewed (share of the period before).",
         ),
     ] = None,
     since: Annotated[

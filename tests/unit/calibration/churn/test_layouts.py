@@ -292,14 +292,6 @@ def test_layout_gives_the_true_churn(tmp_path, layout, suffix):
             {"columns": {"joined": "A", "left": "B"}},
         ),
         (
-            triangle(
-                "Cohort,Size", cell=lambda age: lost(age) + 3 * (-1) ** age, ages=range(1, 7), size=[9000]
-            ),
-            "cannot grow",
-            'measure="lost"',
-            {"measure": "lost"},
-        ),
-        (
             [["month", "customers"], *enumerate([9000, 8820, 8821, 8471])],
             "cannot grow",
             'measure="remaining"',
@@ -318,6 +310,17 @@ def test_refusal_names_a_flag_that_resolves_it(tmp_path, rows, cause, flag, opti
     with pytest.raises(InputError, match=f"{cause}.*{flag}"):
         fit_churn(path)
     assert fit_churn(path, **options).recorded_churn == pytest.approx(CHURN, abs=0.004)
+
+
+def test_unnamed_departures_are_a_warning_until_the_measure_is_given(tmp_path):
+    rows = triangle(
+        "Cohort,Size", cell=lambda age: lost(age) + 3 * (-1) ** age, ages=range(1, 7), size=[9000]
+    )
+    path = save(rows, tmp_path / "table.csv")
+    guessed, told = fit_churn(path), fit_churn(path, measure="lost")
+    assert "read as customers who left in each period" in guessed.warnings[0]
+    assert guessed.recorded_churn == told.recorded_churn == pytest.approx(CHURN, abs=0.004)
+    assert told.warnings == ()
 
 
 def test_guessed_unit_is_a_warning_until_the_period_is_given(tmp_path):
