@@ -15,6 +15,7 @@ from journeysim.calibration.estimation.arrival_rates import (
     filter_opening_hours,
     fit_arrivals,
 )
+from journeysim.calibration.estimation.back_office import IS_FILE, spread_files_over_days
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME
 from journeysim.calibration.estimation.likelihoods import (
     MIN_SAMPLE_SIZE,
@@ -74,6 +75,7 @@ class TouchpointFit:
     after: ServiceFit | None  # wrap-up time after the customer has left; None if there is none
     route: RoutingFit  # where customers go next
     keeps_server: frozenset[str] = frozenset()  # touchpoints to which the server follows the customer
+    without_customer: bool = False  # whether this is work on a file while the customer is away
 
     @property
     def has_service_times(self) -> bool:
@@ -174,11 +176,12 @@ def fit_branch(
         longest_wait |= {name for name, template in slower.items() if template in longest_wait}
         time_factor = dict.fromkeys(slower, servers.time_factor)
     lines_served = {name: frozenset(lines) for name, lines in groups.items()}
-    presence = infer_presence(rules.append_no_show_calls(steps), lines_served, *days.span_s)
+    worked = rules.append_no_show_calls(spread_files_over_days(steps))
+    presence = infer_presence(worked, lines_served, *days.span_s)
     # A calling ratio explains the order of a queue, which would otherwise be mistaken for a head start.
     without_ratio = steps.with_columns(line=pl.when(~pl.col("line").is_in([*rules.call_ratio])).then("line"))
     priority_fit = infer_priorities(without_ratio)
-    waited = steps.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_not_null())
+    waited = steps.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_not_null(), ~IS_FILE)
     no_reneging = find_non_reneging_lines(waited)
     routed = _add_routes(_normalise_pace(steps, time_factor, rules))
     return BranchFit(
@@ -367,6 +370,7 @@ def _fit_touchpoints(steps: pl.DataFrame, rules: QueueRules) -> dict[str, Touchp
             after=after.get(name),
             route=fit_routing(part) if has_routes else RoutingFit(),
             keeps_server=frozenset(part["kept_for"].drop_nulls()) if has_routes else frozenset(),
+            without_customer=part.filter(~IS_FILE).is_empty(),
         )
         for name, part in partition_by_size(steps, "place")
     }
@@ -435,6 +439,7 @@ def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str
         name: f"{name} service"
         for name, place in fit.places.items()
         if name in touchpoints
+        and not place.without_customer
         and any(
             service.fitted.family != "constant" or service.short
             for of_need in place.service_time.values()

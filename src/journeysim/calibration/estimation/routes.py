@@ -9,6 +9,7 @@ from operator import itemgetter
 import numpy as np
 import polars as pl
 
+from journeysim.calibration.estimation.back_office import IS_FILE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME
 from journeysim.calibration.estimation.likelihoods import (
     MIN_SAMPLE_SIZE,
@@ -70,6 +71,7 @@ class RoutingFit:
     # each. Omitted if most of those customers leave.
     otherwise: Mapping[str, str] = field(default_factory=dict)
     cut_short: bool = False  # whether the log ends too soon after most steps to observe return visits
+    if_abandoned: Mapping[str, float] = field(default_factory=dict)  # the share of each destination
 
 
 @dataclass(frozen=True)
@@ -114,7 +116,10 @@ def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
     ordered = steps.sort("case", "arrived", "step")
     following = pl.col("place").shift(-1).over("case")
     same_visit = pl.col("visit").shift(-1).over("case") == pl.col("visit")
-    days = (pl.col("date").shift(-1).over("case") - pl.col("date")).dt.total_days()
+    ready = pl.when(IS_FILE).then(pl.col("arrived").dt.date()).otherwise("date")
+    days = (ready.shift(-1).over("case") - pl.col("date")).dt.total_days()
+    if "without_customer" in steps.columns:
+        same_visit |= (IS_FILE | IS_FILE.shift(-1).over("case")) & (days <= 0)  # handed over without delay
     outcome = pl.lit(None, pl.String)
     if CASE_OUTCOME in steps.columns:
         outcome = pl.col(CASE_OUTCOME).drop_nulls().last().over("case")
@@ -155,7 +160,8 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
         for key, part in ({"if_failed": failed, "if_abandoned": reneged} | turned).items()
     }
     otherwise = {key: touchpoint for key, touchpoint in to.items() if touchpoint != LEAVE}
-    return RoutingFit(rules, fails, otherwise, cut_short)
+    shares = {name: count / reneged.height for name, count in _count_same_day_targets(reneged).items()}
+    return RoutingFit(rules, fails, otherwise, cut_short, shares)
 
 
 def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:

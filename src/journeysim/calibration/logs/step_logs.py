@@ -13,6 +13,7 @@ import polars as pl
 
 from journeysim.branch.engines.steps import STEPS_COLUMNS
 from journeysim.branch.sampling.arrivals import is_booked_visit
+from journeysim.branch.visits_table import IS_VISIT_STEP
 from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S
@@ -377,6 +378,8 @@ _TEXT_COLUMNS = (
     "outcome",
     CASE_OUTCOME,
 )
+_IS_ENDING = ~IS_VISIT_STEP & pl.col("queue").is_null() & pl.col("started_min").is_null()
+"""Selects the exported rows that only say that a case ended between visits."""
 _MINUTE_COLUMNS = ("joined_min", "started_min", "ended_min")
 
 
@@ -396,6 +399,13 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
             reading.append(
                 lazy_format(
                     "{:,} customers had an appointment; the map treats them like all other customers", booked
+                )
+            )
+        if tickets["without_customer"].any():
+            reading.append(
+                lazy_format(
+                    "not recovered: pauses within a day's work on a file, working days in delays, and "
+                    "patience between visits"
                 )
             )
         return Log(tickets, tuple(reading), ())
@@ -448,6 +458,9 @@ def read_own_steps(
         for path in paths
     ]
     columns = [name for name in (*STEPS_COLUMNS, "branch") if name != CASE_OUTCOME]
+    has_files = any(part.filter(~IS_VISIT_STEP, ~_IS_ENDING).height for part in parts)
+    if outcome is None and has_files and all(CASE_OUTCOME in part.columns for part in parts):
+        outcome = CASE_OUTCOME  # only a map with outcomes can have work on files
     if outcome is not None:
         if not all(outcome in part.columns for part in parts):
             hint = suggest_name(outcome, parts[0].columns)
@@ -497,26 +510,30 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
 
     Only the first option is used. See `fit_branch` for the columns. Replications are independent histories.
     They are laid end to end, shifted by whole weeks to preserve weekdays. The wait is unknown for customers
-    who balked or found the queue full.
+    who balked or found the queue full. Each piece of work on a file is a visit of its own.
     """
-    steps = steps.filter(pl.col("option") == pl.col("option").first())
+    steps = _drop_endings(steps.filter(pl.col("option") == pl.col("option").first()))
     dates = steps["date"].unique().sort().to_list()
     weeks = (dates[-1] - dates[0]).days // 7 + 1
     history = pl.col("replication").cast(pl.Int64) - pl.col("replication").min()
     steps = steps.with_columns(date=pl.col("date") + pl.duration(weeks=weeks * history))
-    number = pl.struct("replication", "visit_id", "date").rank("dense")
+    file_number = pl.when(~IS_VISIT_STEP).then(pl.int_range(pl.len()))
+    steps = steps.with_columns(
+        visit=pl.struct("replication", "visit_id", "date", file=file_number).rank("dense")
+    )
 
     def to_timestamp(minutes: str) -> pl.Expr:
         return pl.col("date").cast(pl.Datetime("us")) + pl.duration(microseconds=pl.col(minutes) * 60e6)
 
-    served = pl.col("started_min").is_not_null()
-    reneged = pl.col("outcome") == "reneged"
-    return (
+    # A file that is unfinished, or whose case ends first, does not show how long its work takes.
+    is_finished = IS_VISIT_STEP | pl.col("outcome").is_in(["served", "failed"])
+    served = pl.col("started_min").is_not_null() & is_finished
+    reneged = IS_VISIT_STEP & (pl.col("outcome") == "reneged")
+    tickets = (
         steps.with_columns(
-            visit=number,
             last_date=pl.col("date").max().over("replication"),
             case=pl.struct("replication", "case_id").rank("dense"),
-            came=to_timestamp("joined_min").first().over("replication", "visit_id", "date"),
+            came=to_timestamp("joined_min").first().over("visit"),
         )
         .select(
             "date", "last_date", "need", "segment", "step", "visit", "case", "came", f"^{CASE_OUTCOME}$",
@@ -539,9 +556,26 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
             ),
             service_s=pl.when(served).then(60 * (pl.col("ended_min") - pl.col("started_min"))),
             usual_day=pl.lit(value=True),
+            without_customer=~IS_VISIT_STEP,
         )
         .sort("arrived")
     )  # fmt: skip
+    return _exclude_nights(tickets) if tickets["without_customer"].any() else tickets
+
+
+def _drop_endings(steps: pl.DataFrame) -> pl.DataFrame:
+    """Drop the endings between visits, and give their outcomes to the steps before them."""
+    if CASE_OUTCOME in steps.columns:
+        following = pl.when(_IS_ENDING).then(CASE_OUTCOME).shift(-1).over("replication", "case_id")
+        steps = steps.with_columns(pl.col(CASE_OUTCOME).fill_null(following))
+    return steps.filter(~_IS_ENDING)
+
+
+def _exclude_nights(tickets: pl.DataFrame) -> pl.DataFrame:
+    """Count only working hours in the service times of the files that need an employee."""
+    work = tickets.select("service_s", activity="place", resource="group", start="started", end="ended")
+    worked = pl.when("without_customer", pl.col("line").is_not_null()).then(measure_overnight_work(work))
+    return tickets.with_columns(service_s=worked.fill_null(pl.col("service_s")))
 
 
 def case_steps_to_tickets(steps: pl.DataFrame, earlier: Collection[str] = ()) -> pl.DataFrame:

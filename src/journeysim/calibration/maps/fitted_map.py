@@ -37,6 +37,7 @@ from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_date_range, format_weekdays_key, group_weekdays
 from journeysim.journey.schema.limitations import LIMITATION_TEXTS
 from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry, set_line
+from journeysim.journey.yaml.inner_map import extract_map, replace_map
 from journeysim.journey.yaml.key_names import look_up_key
 from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
@@ -116,7 +117,8 @@ def write_trust(path: Path, trust: Trust) -> None:
         The map's sections do not each start on their own line.
     """
     check_edit(path)
-    text = path.read_bytes().decode("utf-8-sig")
+    whole = path.read_bytes().decode("utf-8-sig")
+    text = extract_map(whole)
     key = choose_like(parse_leniently(text, str(path))[0])(
         ("validation_status",), look_up_key("Journey", "validation_status")
     )
@@ -127,7 +129,7 @@ def write_trust(path: Path, trust: Trust) -> None:
         raise InputError.at(
             str(path), "a map with each section on its own line is required", "", f"{key}: {trust}"
         )
-    write_atomically(path, new.encode())
+    write_atomically(path, replace_map(whole, new).encode())
 
 
 @dataclass(frozen=True)
@@ -454,6 +456,8 @@ class MapRenderer:
             return _build_split_entries("segment", parts, segments, self._build_service)
 
         keys = [make_entry("stage", _("Serve"))]
+        if place.without_customer and self.fit.outcomes:
+            keys += [make_entry("lane", "back"), make_entry("without_customer", "true")]
         if place.line is not None:
             keys.append(make_entry("queue", format_yaml_key(place.line)))
             is_by_phone = isinstance(language, MapLanguage) and language.waiting_style == "phone"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from journeysim.calibration.estimation.fit import BranchFit, TouchpointFit
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate
@@ -32,7 +32,10 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
     if route.failure_rate is not None:
         note = _("{:,} services: {}").format(route.failure_rate.n, format_interval(route.failure_rate, ".4f"))
         keys.append(make_entry("failure_rate", f"{route.failure_rate.value:.4f}", note))
-    keys += [make_entry(key, format_yaml_key(to)) for key, to in route.otherwise.items()]
+    targets = {key: format_yaml_key(to) for key, to in route.otherwise.items()}
+    if len(route.if_abandoned) > 1:
+        targets["if_abandoned"] = _format_shares(route.if_abandoned)
+    keys += [make_entry(key, to) for key, to in targets.items()]
     if route.cut_short:
         sentence = _("no customers return after the records end; the records are too short to tell.")
         above = [f"# {format_assumption(sentence)}"]
@@ -65,6 +68,7 @@ def find_reachable(fit: BranchFit) -> set[str]:
         if name in fit.places:
             route = fit.places[name].route
             yield from route.otherwise.values()
+            yield from route.if_abandoned
             for rule in route.ways:
                 yield from rule.to
                 yield from (return_visit.to for return_visit in rule.returns)
@@ -102,14 +106,19 @@ def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[
     if len(targets) == 1:
         yield f"{{to: {format_yaml_key(next(iter(targets)))}{condition}}}    # {customers}"
         return
-    shares = round_shares([share / remaining for share in targets.values()])
-    to = ", ".join(f"{format_yaml_key(name)}: {share:g}" for name, share in zip(targets, shares, strict=True))
+    to = _format_shares({name: share / remaining for name, share in targets.items()})
     ends = {
         name: (f"{rule.to[name].low / remaining:.4f}", f"{rule.to[name].high / remaining:.4f}")
         for name in targets
     }
     intervals = ", ".join(f"{name} {_('{} to {}').format(*both)}" for name, both in ends.items())
-    yield f"{{to: {{{to}}}{condition}}}    # {join_clauses(customers, intervals)}"
+    yield f"{{to: {to}{condition}}}    # {join_clauses(customers, intervals)}"
+
+
+def _format_shares(shares: Mapping[str, float]) -> str:
+    """Format the share of each destination as a YAML mapping."""
+    rounded = zip(shares, round_shares([*shares.values()]), strict=True)
+    return "{" + ", ".join(f"{format_yaml_key(name)}: {share:g}" for name, share in rounded) + "}"
 
 
 def _format_return(return_visit: ReturnVisitFit, condition: str) -> str:

@@ -8,8 +8,8 @@ cases are censored in the same way.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import date, timedelta
 from functools import cached_property
 from typing import Any
@@ -17,6 +17,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
+from journeysim.calibration.estimation.back_office import IS_FILE, spread_files_over_days
 from journeysim.calibration.estimation.fit import to_steps
 from journeysim.calibration.estimation.presence import infer_presence, measure_idle_server_waits
 from journeysim.calibration.estimation.service_times import partition_by_size
@@ -57,8 +58,10 @@ CASE_MEASURES = {
 """Labels of the compared measures, keyed by their names in `CaseVerdict.document`."""
 _HOLDOUT_SHARE = 0.2
 """Share of cases, the most recent ones, that are tested if no start date is given."""
+_CHANCE_SPREADS = 3
+"""Standard deviations by which a log can differ from its true map's replications in one of the measures."""
 _MIN_ACTIVITY_SHARE = 0.005
-"""Minimum share of all steps for an activity to be reported separately."""
+"""Minimum share of all steps for an activity to be reported separately, or an error in repeats to count."""
 
 
 @dataclass(frozen=True)
@@ -75,6 +78,7 @@ class CaseTest:
     before : the same sums for the preceding period, of shape (2, earlier dates, measures + activities).
     notes : what was excluded, and why.
     free_ratio, seen, roster_notes : see `BackTest`.
+    spread : the coefficient of variation of each of `CASE_MEASURES` between replications.
     """
 
     dates: tuple[date, ...]
@@ -86,6 +90,7 @@ class CaseTest:
     free_ratio: float = 0.0
     seen: int = 0
     roster_notes: tuple[str, ...] = ()
+    spread: Mapping[str, float] = field(default_factory=dict)
 
     @property
     def cases(self) -> int:
@@ -112,13 +117,16 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         if earlier:
             extent = lazy_format("the last case began on {}", earlier[-1])
         raise InputError.at("--from", "a date within the log is required", str(first), extent)
-    steps = steps.filter(pl.col("case").is_in(known["case"].implode()))
+    is_known = pl.col("case").is_in(known["case"].implode())
+    # Cases that began before the log are not compared, but they show who was on duty.
+    worked = steps.filter(is_known | ~pl.col("begins").any().over("case"))
+    steps = steps.filter(is_known)
     groups = {
         name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
     }
     # If cases queue for staff, earlier cases that are still open add to the workload.
     replayed_cases = known if groups else known.filter(pl.col("date") >= first)
-    worked = steps.filter(pl.col("date") >= replayed_cases["date"].min())
+    worked = spread_files_over_days(worked).filter(pl.col("date") >= replayed_cases["date"].min())
     with_calls = append_map_no_show_calls(journey, worked)
     presence = infer_presence(with_calls, groups, *get_opening_span(known))
     if replay.roster is not None:
@@ -132,22 +140,43 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         if part.height >= _MIN_ACTIVITY_SHARE * done.height
     )
 
+    last_dates = dict(steps.select("date", "last_date").unique().iter_rows())
+    # An export has several histories, each of which cuts off its own cases.
+    cut_off = pl.col("date").min().over("case").replace_strict(last_dates, default=None, return_dtype=pl.Date)
+
     def measure_cases(simulated: pl.DataFrame) -> FloatArray:
         table = simulated.with_columns(option=pl.lit(""), replication=pl.lit(0))
-        return aggregate_cases(exported_steps_to_tickets(table), dates, activities)
+        seen = exported_steps_to_tickets(table).filter(pl.col("date") <= cut_off)
+        return aggregate_cases(seen, dates, activities)
 
+    replications = np.array([*map(measure_cases, replayer.iter_steps())])
     return CaseTest(
         dates=dates,
         activities=activities,
         observed=aggregate_cases(steps, dates, activities),
-        simulated=replayer.simulate(measure_cases),
+        simulated=replications.mean(axis=0),
+        spread=_measure_spread(replications),
         before=_aggregate_previous_period(steps, dates, activities),
         notes=notes,
         roster_notes=presence.notes,
-        free_ratio=measure_idle_server_waits(with_calls, groups, *get_opening_span(known)).ratio
+        free_ratio=measure_idle_server_waits(
+            with_calls.filter(~IS_FILE), groups, *get_opening_span(known)
+        ).ratio
         if groups
         else 0.0,
     )
+
+
+def _measure_spread(replications: FloatArray) -> dict[str, float]:
+    """Return each measure's coefficient of variation between replications, if there are several."""
+    if len(replications) == 1:
+        return {}
+    means = np.array([by_row(sums.sum(axis=1), TOTAL) for sums in replications])
+    return {
+        name: float(values.std(ddof=1) / values.mean())
+        for name, values in zip(CASE_MEASURES, means.T, strict=False)
+        if values.mean() > 0
+    }
 
 
 def _aggregate_previous_period(
@@ -281,6 +310,12 @@ class CaseVerdict:
         errors = {
             name: self.off_by(self.measures[name]) for name in _REASON_TEMPLATES if name in self.measures
         }
+        if "repeats" in errors:
+            repeats, activities = (
+                self._compute_means(self.measures[name]) for name in ("repeats", "activities")
+            )
+            if abs(repeats["simulated"] - repeats["observed"]) < _MIN_ACTIVITY_SHARE * activities["observed"]:
+                del errors["repeats"]
         return {name: error for name, error in errors.items() if abs(error.mean) > MAX_RELATIVE_ERROR}
 
     @property
@@ -300,7 +335,12 @@ class CaseVerdict:
     @property
     def _is_inconclusive(self) -> bool:
         """Whether chance could explain all the large differences between the simulation and the log."""
-        return all(estimate.low < 0 < estimate.high for estimate in self._large_errors.values())
+        return all(self._may_be_chance(name, error) for name, error in self._large_errors.items())
+
+    def _may_be_chance(self, name: str, error: Estimate) -> bool:
+        # A backlog lasts for days, so the interval across days alone understates chance.
+        factor = math.exp(_CHANCE_SPREADS * self.test.spread.get(name, 0.0))
+        return error.low < 0 < error.high or 1 / factor < 1 + error.mean < factor
 
     @property
     def trust(self) -> Trust:
@@ -314,15 +354,19 @@ class CaseVerdict:
             [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
         reasons = lazy_format("simulated cases differ from the records by {}", differences)
-        if self._is_inconclusive:
-            reasons = lazy_format(
-                "{}; with only {} days, this may be due to chance", reasons, len(self.test.dates)
+        if self.fits() is None:
+            return lazy_format(
+                "{} days are too few to tell whether the map is reliable enough for what-if analysis: {}.",
+                len(self.test.dates),
+                reasons,
             )
         return lazy_format(_VERDICT_TEMPLATES[self.standing], reasons)
 
     @property
     def advice(self) -> str:
         """A sentence that tells the user what to do next after validating the journey map."""
+        if self.fits() is None:
+            return lazy_format("Validate the map again when you have more days of records.")
         if self.standing is ValidityScope.WORK:
             row = self.measures[next(iter(self._large_errors))]
         else:

@@ -10,12 +10,13 @@ import math
 import tempfile
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
 import polars as pl
 
+from journeysim.calibration.estimation.back_office import IS_FILE
 from journeysim.calibration.estimation.change_points import detect_hours_drift
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.estimation.presence import measure_idle_server_waits
@@ -35,6 +36,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import has_recorded_days, use_recorded_days
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import lazy_format
+from journeysim.scenario.options import load_map
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.utils.files import write_json
 
@@ -79,6 +81,8 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
     document = verdict.document
     names = ("from", "until", "fit_for", "verdict", "sentence", *verdict.measures)
     saved: list[dict[str, Any]] = [{name: document[name] for name in names if name in document}]
+    if verdict.fits() is None:
+        saved[0].setdefault("verdict", str(MapFitness.TOO_FEW))
     if path.exists():
         try:
             months = json.loads(path.read_text(encoding="utf-8"))["months"]
@@ -143,7 +147,7 @@ def predict_days(
     InputError
         The map or the records cannot be read, or they do not match.
     """
-    journey = path if isinstance(path, Journey) else load_journey(path)
+    journey = path if isinstance(path, Journey) else load_map(path)
     require_unedited(journey)
     replay = Replay(parse_date_argument("first", first), roster, replications, seed, progress, date_order)
     records = read_records(
@@ -228,9 +232,11 @@ def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay)
     """
     first = select_holdout_days(fit.dates)[0]
     training_dates = fit.dates[: fit.dates.index(first)][-_MAX_TRAINING_DAYS:]
-    # Select by the start of the visit, so that cases that continue later do not appear to end early.
     began = pl.col("came").dt.date() if "came" in records.rows.columns else pl.col("date")
     earlier = records.rows.filter(began >= min(training_dates, default=first), began < first)
+    if "last_date" in earlier.columns:
+        # Otherwise, cases that continue on the held-out days would appear to end early.
+        earlier = earlier.with_columns(pl.col("last_date").clip(upper_bound=first - timedelta(days=1)))
     holdout = records
     if records.kind is LogKind.TICKETS:
         holdout = replace(records, rows=records.rows.filter(pl.col("date") >= first))
@@ -262,7 +268,7 @@ def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
         return classify_trust(is_fit, 0.0, math.nan)
     groups = {name: frozenset(lines) for name, lines in fit.groups.items()}
     ratio = measure_idle_server_waits(
-        fit.queue_rules.append_no_show_calls(fit.steps), groups, *fit.days.span_s
+        fit.queue_rules.append_no_show_calls(fit.steps.filter(~IS_FILE)), groups, *fit.days.span_s
     ).ratio
     return classify_trust(is_fit, ratio, float(waits.to_numpy().mean()))
 
