@@ -87,6 +87,8 @@ def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
     kind = _find_value_kind(table, grid, values)
     measure = table.options.measure or _choose_measure(table, grid, values, kind)
     values = _drop_future_zeros(table, values, ages, joined, unit, measure)
+    if measure == "renewed":
+        values = _fill_missing_rates(table, values, ages)
     for at in grid.value_columns:
         table.meanings[at] = lazy_format(
             "{} ({}), by {} since joining",
@@ -307,6 +309,17 @@ def _find_value_kind(table: SheetTable, grid: CohortGrid, values: FloatArray) ->
         or (sizes.size and sizes.min() > 200 and first.min() > 50)
     )
     return "percent" if later.max(initial=0) <= 100 and (is_named or is_implied) else "counts"
+
+
+def _fill_missing_rates(table: SheetTable, values: FloatArray, ages: FloatArray) -> FloatArray:
+    """Give a period without a retention rate the next one's, since a gap would mean that nobody left."""
+    filled = values.copy()
+    for at in reversed(range(values.shape[1] - 1)):
+        is_missing = np.isnan(filled[:, at]) & (ages[:, at] > 0)
+        filled[is_missing, at] = filled[is_missing, at + 1]
+    if not np.array_equal(filled, values, equal_nan=True):
+        table.add_note(gettext_noop("{}: where a rate is missing, the next period's was used."))
+    return filled
 
 
 def _drop_future_zeros(

@@ -178,7 +178,10 @@ def _describe_columns_as_cohorts(records: ChurnRecords, corner: Cell) -> ChurnRe
 
 
 def _transpose(table: SheetTable) -> SheetTable:
-    header, *rows = zip(table.header, *table.rows, strict=True)
+    """Turn a table so that its first column heads it or, if that holds retention, its column of ages."""
+    rows = [*zip(table.header, *table.rows, strict=True)]
+    starts_with_figures = table.peek("retention_rate") == 0 and table.has_numbers(0)
+    header = rows.pop((table.peek("age") or 0) if starts_with_figures else 0)
     return replace(table, header=header, rows=rows, row_numbers=range(2, len(rows) + 2))
 
 

@@ -88,3 +88,13 @@ def test_table_without_any_reading_is_refused(read, header):
 def test_equal_departures_after_none_are_not_cumulative(read):
     churn, _ = read("cohort,size,years since joining,lost", ["A"] * 3, [1000] * 3, range(3), [0, 100, 100])
     assert churn == 200 / 1900
+
+
+def test_missing_rate_is_not_a_period_without_departures(read):
+    churn, remarks = read("year,renewal rate", [1, 2, 3], [0.9, "", 0.9])
+    assert (churn, "a rate is missing" in remarks) == (0.1, True)
+
+
+@pytest.mark.parametrize("read", ["down"], indirect=True)
+def test_retention_can_precede_its_ages(read):
+    assert read("retention,year", CURVE, range(4)) == (0.1, "")
