@@ -27,7 +27,7 @@ _ARGUMENTS = {flag: f"{flag.replace('-', '_')}=" for flag in _SAME_NAME.split()}
     "timezone": "zone=",
 }
 _SETTING = r"""'[^'=]+=[^']*'|"[^"=]+=[^"]*"|[\w.]+=(?:[^\s,;:.)，；。）]|\.(?=\w))+(?: min\b)?"""
-_VALUE = r"\d+|[A-Z]{2,}|\w+/\w+|[dmy]{3}|day|month|percent|remaining|lost|cumulative"
+_VALUE = r"\d+|[A-Z]{2,}|\w+/\w+|[dmy]{3}|day|month|percent|remaining|lost|cumulative|renewed"
 _TERMS = re.compile(
     r"(?P<command>\b(?:journeysim|dask)\s+[a-z-]+\s[^,;`\n，；。]*)"
     r"|(?P<origin>^--set\s(?=[^\n]*?: ))"
