@@ -224,10 +224,10 @@ def _find_changes(values: FloatArray) -> FloatArray:
     return np.concatenate([np.diff(np.trim_zeros(row[~np.isnan(row)], "b")) for row in values])
 
 
-def _are_small(grid: CohortGrid, values: FloatArray, kind: str) -> bool:
+def _are_small(grid: CohortGrid, values: FloatArray, kind: str, limit: float = _FEW_REMAINING) -> bool:
     """Return whether the first cells are a small part of their cohorts, as departures are."""
     whole = _WHOLES.get(kind) or np.nan_to_num(grid.sizes, nan=1).clip(1)
-    return bool(np.nanmedian(_get_first_values(values) / whole) < _FEW_REMAINING)
+    return bool(np.nanmedian(_get_first_values(values) / whole) < limit)
 
 
 def _get_context(table: SheetTable, grid: CohortGrid) -> str:
@@ -248,13 +248,15 @@ def _list_named_measures(table: SheetTable, grid: CohortGrid, values: FloatArray
     is_small = _are_small(grid, values, kind)
     if re.search(LEAVING_WORDS, f"{words} {context}" if is_small else words):
         return {"cumulative"} if re.search(CUMULATIVE_WORDS, words) else {"lost", "cumulative"}
-    if not is_small and not re.search(LEAVING_WORDS, context):
+    if not _are_small(grid, values, kind, limit=0.5) and not re.search(LEAVING_WORDS, context):
         words = f"{words} {context}"
     if not re.search(staying, re.sub(_NEGATIONS, "", words)):
         return {*_MEASURE_NAMES}
     if re.search(CUMULATIVE_WORDS, words):
         return {"remaining"}
-    is_renewal = re.search(_RENEWAL_WORDS, words) and re.search(RATE_WORDS, words)
+    # A title such as "Retention of prior cohorts" does not rule out a curve.
+    headings = words.replace(normalise_heading(table.title), "", 1)
+    is_renewal = re.search(_RENEWAL_WORDS, headings) and re.search(RATE_WORDS, words)
     return {"renewed"} if is_renewal and not _starts_whole(values) else {"remaining", "renewed"}
 
 
@@ -262,6 +264,12 @@ def _starts_whole(values: FloatArray) -> bool:
     """Return whether a cohort starts with 100% or its size, as a curve does and a list of rates does not."""
     first = _get_first_values(values)
     return bool(((first == 1) | (first >= _WHOLES["percent"])).any())
+
+
+def _is_level(cohort: _Cohort) -> bool:
+    """Return whether most of a cohort stays, and its figures vary by far less than its first loss."""
+    first_loss = cohort.size - cohort.values[0]
+    return bool(2 * np.ptp(cohort.values) < first_loss < cohort.size / 2)
 
 
 def _list_possible_measures(grid: CohortGrid, values: FloatArray, kind: str) -> set[str]:
@@ -273,7 +281,7 @@ def _list_possible_measures(grid: CohortGrid, values: FloatArray, kind: str) -> 
     ]
     changes = _find_changes(values)
     rise, fall = changes.clip(min=0).sum(), -changes.clip(max=0).sum()
-    is_curve = fall > _FALLS_PER_RISE * rise
+    is_curve = fall > _FALLS_PER_RISE * rise and not all(map(_is_level, cohorts))
     is_within = all(each.values.max() <= each.size + 1e-6 for each in cohorts)
     # Shares that fall from 100%, or fall apart from a few who came back, follow one group of customers.
     can_be_rates = kind != "counts" and is_within and not (is_curve and (rise or _starts_whole(values)))

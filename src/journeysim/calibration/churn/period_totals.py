@@ -49,6 +49,7 @@ _RATE_SPANS = {
     12.0: gettext_noop("{} per year"),
 }
 _COUNTS = ("start", "end", "opened", "closed", "retained", "total")
+_AVERAGE_WORDS = r"\b(average|avg|mean)\b|[平日月年]均"
 _GROUP = ("segment", "branch")
 _SURVEYS = {"satisfied": "satisfied", "nps": "promoter_score"}
 
@@ -323,7 +324,8 @@ def _resolve_total(table: SheetTable, rows: pl.DataFrame, at: int, length: float
     given = {name for name in ("opened", "closed", "retained", "rate") if rows[name].count()}
     # Without departures, a single total gives them by its change since the period before.
     roles = ("start", "end") if given - {"opened"} else ("end", "start")
-    gaps = {role: _measure_imbalance(rows, role, length) for role in roles}
+    is_average = re.search(_AVERAGE_WORDS, table.words[at])  # which balances under neither reading
+    gaps = {role: 0.0 if is_average else _measure_imbalance(rows, role, length) for role in roles}
     # Rounding and flows that are not listed, such as transfers, unbalance both readings.
     unexplained = min(gaps.values())
     heading = " ".join(str(table.header[at]).split())
@@ -352,8 +354,8 @@ def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> p
     derived = pl.coalesce(
         start,
         pl.when(follows).then(end.shift(1).over(_GROUP)),
-        end + closed - opened,
-        end + closed,
+        end + closed.abs() - opened,
+        end + closed.abs(),
         pl.when(pl.col("rate").is_not_null()).then(end),
     )
     rows = rows.with_columns(

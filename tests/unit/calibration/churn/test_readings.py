@@ -98,3 +98,27 @@ def test_missing_rate_is_not_a_period_without_departures(read):
 @pytest.mark.parametrize("read", ["down"], indirect=True)
 def test_retention_can_precede_its_ages(read):
     assert read("retention,year", CURVE, range(4)) == (0.1, "")
+
+
+def test_negative_departures_balance_closing_totals(read):
+    assert read("year,customers,new,lost", YEARS, TOTALS[1:], NEW, [-each for each in LOST]) == (0.1, "")
+
+
+def test_average_totals_need_not_balance(read):
+    averages = [round(1.15 * total) for total in TOTALS[:-1]]
+    assert "balance" not in read("year,average customers,new,lost", YEARS, averages, NEW, LOST)[1]
+
+
+def test_level_retention_that_once_rises_is_a_rate_per_period(read):
+    assert read("year,retention rate", [1, 2, 3, 4], [0.91, 0.9, 0.902, 0.89])[0] == 0.099
+
+
+@pytest.mark.parametrize(
+    ("title", "cells", "churn"),
+    [("Retention rate of prior cohorts", "90%,81%,72.9%", 0.1), ("Retention study", "30%,51%,65.7%", 0.3)],
+)
+def test_title_does_not_turn_a_curve_into_rates(tmp_path, title, cells, churn):
+    path = tmp_path / "table.csv"
+    path.write_text(f"{title},,,,\nCohort,Size,Year 1,Year 2,Year 3\n2019,1000,{cells}\n2020,1000,{cells}\n")
+    (records,) = read_churn_records(path, TableOptions())
+    assert to_annual_churn(pool_tables(records.tables).estimate_hazard()) == pytest.approx(churn)
