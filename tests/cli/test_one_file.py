@@ -6,6 +6,7 @@ import json
 import random
 from datetime import datetime, timedelta
 from textwrap import indent
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -13,6 +14,7 @@ from tests.support.commands import journeysim
 
 from journeysim.journey.yaml.inner_map import extract_map, replace_map
 from journeysim.roster.map_file import write_shifts
+from journeysim.roster.summary import write_shifts_to_map
 from journeysim.scenario import load_scenario
 from journeysim.scenario.options import load_map
 
@@ -38,6 +40,7 @@ NEW_ROSTER = {"staff.tellers": {"shifts": {"new": {"people": 2, "on": "mon-fri"}
 FORMS = {
     "plain": ONE_FILE,
     "windows": "\ufeff" + ONE_FILE.replace("\n", "\r\n"),
+    "no-break space": ONE_FILE.replace("days: ", "days:\xa0"),
     "deep": HEAD + indent(MAP, "  ") + OPTIONS,
     "map last": OPTIONS + HEAD + MAP.rstrip(),
     "braces": f"{HEAD}  {json.dumps(yaml.safe_load(MAP))}\n{OPTIONS}",
@@ -139,11 +142,32 @@ def test_a_roster_is_written_in_place(tmp_path, form):
     assert more != today
 
 
-def test_a_roster_that_would_break_an_option_goes_to_another_file(tmp_path):
-    path, text = tmp_path / "one.yaml", WITH_SHIFT.replace("+1", "-1")
+def test_edits_outside_the_map_are_reported_and_keep_an_option_s_days(tmp_path):
+    path = tmp_path / "one.yaml"
+    path.write_text(WITH_SHIFT + "set: {staff.tellers.shifts.early.on: mon}\n", "utf-8")
+    staffing = SimpleNamespace(keeps_today=False, patches=NEW_ROSTER)
+    _, rewritten, removed = write_shifts_to_map(path, staffing).splitlines()
+    assert "More" in rewritten
+    assert "staff.tellers.shifts.early.on: mon" in removed
+    assert "{people: 1, on: mon}" in path.read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    "text", [WITH_SHIFT.replace("+1", "-1"), ONE_FILE + "baseline: More\n"], ids=["fewer", "baseline"]
+)
+def test_a_roster_that_would_break_an_option_goes_to_another_file(tmp_path, text):
+    path = tmp_path / "one.yaml"
     path.write_text(text, "utf-8")
     assert write_shifts(path, NEW_ROSTER) == (tmp_path / "one-shifts.yaml", False)
     assert path.read_text("utf-8") == text
+
+
+@pytest.mark.parametrize("line_end", ["\n", "\r"])
+def test_extra_people_whom_a_roster_relies_on_are_kept(tmp_path, line_end):
+    path, more = tmp_path / "one.yaml", {"every day": 1}
+    path.write_text(WITH_SHIFT + "set: {staff.tellers.count: +1}\n", "utf-8", newline=line_end)
+    assert write_shifts(path, {"staff.tellers": NEW_ROSTER["staff.tellers"] | {"more": more}}) == (path, True)
+    assert load_map(path).document.data["staff"]["tellers"]["more"] == more
 
 
 def test_the_map_is_that_of_the_baseline(tmp_path):

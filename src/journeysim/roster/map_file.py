@@ -111,14 +111,14 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     is left unchanged and the whole map is written, without comments, to a new file in the same folder.
     """
     check_edit(path)
-    raw = path.read_bytes().decode("utf-8-sig")
+    raw = re.sub(r"\r(?!\n)", "\n", path.read_bytes().decode("utf-8-sig"))
     document = read_document(path)
     in_scenario, map_text = has_inner_map(document.data), extract_map(raw)
     journey = parse_journey(map_text, str(path), path.parent)
     groups = {split_path(where)[1]: group for where, group in patches.items()}
     if in_scenario:
-        raw = _move_shifts_to_options(raw, document, journey, groups)
-        raw = _drop_shared_rosters(raw, document, groups)
+        raw = _move_shifts_to_options(raw, document, build_baseline_map(document, []), groups)
+        raw = _drop_shared_rosters(raw, document, journey, groups)
     # Any other changes that the scenario makes to these groups stay in the scenario.
     changes = {
         where: _merge_roster(journey.document.data["staff"].get(name, {}), groups[name])
@@ -151,6 +151,18 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     return new_path, False
 
 
+def list_scenario_edits(before: Document, after: Document) -> tuple[list[str], list[str]]:
+    """Return the options that `write_shifts` rewrote, and the shared changes that it removed."""
+    old, new = (get_entries(each.data, "options") for each in (before, after))
+    removed = [
+        f"{path}: {format_yaml_value(change)}"
+        for section in ("set", "add")
+        for path, change in get_entries(before.data, section).items()
+        if path not in get_entries(after.data, section)
+    ]
+    return [name for name in old if old[name] != new.get(name)], removed
+
+
 def _move_shifts_to_options(
     text: str, scenario: Document, journey: Journey, groups: Mapping[str, Any]
 ) -> str:
@@ -169,9 +181,12 @@ def _move_shifts_to_options(
     return text
 
 
-def _drop_shared_rosters(text: str, scenario: Document, groups: Collection[str]) -> str:
+def _drop_shared_rosters(text: str, scenario: Document, journey: Journey, groups: Mapping[str, Any]) -> str:
     """Remove a scenario's shared changes to these groups' rosters, which the new rosters supersede."""
     rosters = {("staff", name, key) for name in groups for key in StaffGroup.list_keys("roster")}
+    for name, group in groups.items():
+        if group.get("more") != get_entries(journey.document.data, "staff", name).get("more"):
+            rosters.remove(("staff", name, "count"))  # the shifts were planned around these extra people
     for section in ("set", "add"):
         for path in get_entries(scenario.data, section):
             if tuple(split_path(path)[:3]) in rosters:
@@ -187,7 +202,7 @@ def _runs_with(groups: Mapping[str, Any], text: str, path: Path) -> bool:
         staff = build_baseline_map(scenario, []).document.data["staff"]
     except InputError:
         return False
-    keys = StaffGroup.list_keys("roster")
+    keys = StaffGroup.list_keys("roster", "extra")
     return all(get_entries(staff, name).get(key) == groups[name].get(key) for name in groups for key in keys)
 
 

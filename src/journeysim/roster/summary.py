@@ -17,6 +17,7 @@ from journeysim.errors import format_report_hint
 from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.journey.checks.queue_rules import list_queue_rules
+from journeysim.journey.yaml.reader import read_document
 from journeysim.language import (
     _,
     join_names,
@@ -28,7 +29,7 @@ from journeysim.language import (
 from journeysim.language.illustration import mark_illustration
 from journeysim.roster.curves import DEFAULT_REPLICATIONS
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
-from journeysim.roster.map_file import write_shifts
+from journeysim.roster.map_file import list_scenario_edits, write_shifts
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import is_scenario
@@ -239,7 +240,7 @@ def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
     """Write proposed staff shifts into a journey map file and return a message naming the file."""
     if staffing.keeps_today:
         return _("Nothing was written, because today's roster should be kept")
-    in_scenario = is_scenario(path)
+    in_scenario, before = is_scenario(path), read_document(path)
     path, in_place = write_shifts(path, staffing.patches)
     if in_scenario and not in_place:
         return _(
@@ -254,7 +255,16 @@ def write_shifts_to_map(path: Path, staffing: Staffing) -> str:
             "comments"
         )
     )
-    return message.format(path=path)
+    options, shared = list_scenario_edits(before, read_document(path))
+    rewritten = _("Rewrote the option {name} to add its people at the times of the old shift")
+    removed = _("Removed the shared change {change}, which the new roster replaces")
+    return "\n".join(
+        [
+            message.format(path=path),
+            *(rewritten.format(name=quote_name(name)) for name in options),
+            *(removed.format(change=change) for change in shared),
+        ]
+    )
 
 
 def list_shift_rows(result: Staffing) -> Iterator[dict[str, Any]]:

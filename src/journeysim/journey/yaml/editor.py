@@ -14,6 +14,8 @@ from typing import Any
 
 import yaml
 
+from journeysim.tables.plain_text import UNICODE_SPACES
+
 _PLAIN_KEY = re.compile(r"[^\W\d_]([\w -]*\w)?")
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _PLAIN_VALUE = re.compile(r"[\d:.-]+|\d+ (min|h)")
@@ -21,7 +23,7 @@ _PLAIN_VALUE = re.compile(r"[\d:.-]+|\d+ (min|h)")
 
 def compose(text: str) -> Any:
     """Return the root of a YAML text's nodes, which know their positions in it."""
-    return yaml.compose(text, Loader=_LOADER)
+    return yaml.compose(text.translate(UNICODE_SPACES), Loader=_LOADER)
 
 
 def find_last_node(node: Any) -> Any:
