@@ -19,6 +19,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import normalise_heading
 from journeysim.tables.plain_text import parse_number
 from journeysim.tables.spreadsheets import format_cell
+from journeysim.utils.units import BoolArray, FloatArray
 
 _MAX_FIRST_AGE = 30
 """The largest number that can head the first column of ages without a unit."""
@@ -180,10 +181,14 @@ def _is_cohort_label(table: SheetTable, at: int) -> bool:
 
 
 def _is_by_age(table: SheetTable, axis: int) -> bool:
-    """Return whether a column's heading, a value of 0 or the user says that it holds ages."""
+    """Return whether a column's heading, its first value or the user says that it holds ages."""
+    ages = [*map(parse_age, table.sample_cells(axis))]
+    # Year 1 is no calendar year, and losses alone are no totals by period.
+    only_losses = all(re.search(LEAVING_WORDS, each) for at, each in enumerate(table.words) if at != axis)
     return bool(
         re.search(ROLES["age"][1], table.words[axis])
-        or 0 in map(parse_age, table.sample_cells(axis))
+        or 0 in ages
+        or (1 in ages and only_losses and find_unit(table.header[axis]) == find_unit("year"))
         or "age" in table.options.columns
     )
 
@@ -270,6 +275,19 @@ def _pivot_cohorts(table: SheetTable, about: _CohortColumns, axis: int, value: i
     )
 
 
+def _count_leavers(counts: FloatArray, rates: FloatArray, follows: BoolArray) -> FloatArray:
+    """Return the departures, by the falls in the counts if each row's rate explains the fall to that row."""
+    falls = -np.diff(counts)
+    own_gap, previous_gap = (
+        np.abs(each * counts[:-1] - falls)[follows].sum() for each in (rates[1:], rates[:-1])
+    )
+    if own_gap >= (previous_gap - follows.sum()) / 2 or rates.max() >= 1:
+        return rates * counts
+    lost = counts * rates / (1 - rates)
+    lost[1:][follows] = falls[follows]
+    return lost
+
+
 def _read_life_table(
     table: SheetTable, age: int, count: int | None, closed: int, segment: int | None
 ) -> ChurnRecords:
@@ -281,8 +299,10 @@ def _read_life_table(
         np.nan_to_num(table.read_numbers(count), nan=100),
         np.nan_to_num(table.read_numbers(closed)),
     )
+    follows = np.diff(ages) > 0
     if count is None or re.search(RATE_WORDS, table.words[closed]) or table.has_shares(closed):
-        lost *= at_risk / (100 if lost.max() > 1 or table.options.values == "percent" else 1)
+        rates = lost / (100 if lost.max() > 1 or table.options.values == "percent" else 1)
+        lost = rates * at_risk if count is None else _count_leavers(at_risk, rates, follows)
     unit = (
         table.options.period_months
         or find_unit(table.rows[0][age], table.header[age])
@@ -292,7 +312,6 @@ def _read_life_table(
     edges = np.unique(ages)
     lengths = np.diff(edges, append=2 * edges[-1] - edges[-2])[np.searchsorted(edges, ages)]
     # The count is that of the period's end if it falls by the departures in its own row.
-    follows = np.diff(ages) > 0
     is_at_end = (-np.diff(at_risk) == lost[1:])[follows].all() and (lost[1:] != lost[:-1])[follows].any()
     at_risk = at_risk + lost * is_at_end
     if count is not None:

@@ -122,3 +122,15 @@ def test_title_does_not_turn_a_curve_into_rates(tmp_path, title, cells, churn):
     path.write_text(f"{title},,,,\nCohort,Size,Year 1,Year 2,Year 3\n2019,1000,{cells}\n2020,1000,{cells}\n")
     (records,) = read_churn_records(path, TableOptions())
     assert to_annual_churn(pool_tables(records.tables).estimate_hazard()) == pytest.approx(churn)
+
+
+@pytest.mark.parametrize("read", ["down"], indirect=True)
+def test_rates_that_explain_the_fall_to_their_own_row_belong_to_closing_counts(read):
+    rates = ["0%", "10%", "10%", "10%"]
+    assert read("Year,Remaining,Churn rate", range(4), [1000, 900, 810, 729], rates)[0] == 0.1
+
+
+@pytest.mark.parametrize("read", ["down"], indirect=True)
+def test_churn_alone_by_numbered_year_is_by_tenure(read):
+    assert read("Year,Churn rate", [1, 2, 3], ["10%"] * 3)[0] == 0.1
+    assert read("Year,Cumulative churn", [1, 2, 3], ["10%", "19%", "27.1%"])[0] == 0.1

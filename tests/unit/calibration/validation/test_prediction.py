@@ -62,6 +62,6 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys, mon
 
 def test_validate_reads_its_map_once(branch, monkeypatch, capsys):
     path, log = branch
-    monkeypatch.setattr(prediction, "load_journey", lambda _: pytest.fail("the map is read a second time"))
+    monkeypatch.setattr(prediction, "load_map", lambda _: pytest.fail("the map is read a second time"))
     backtest(path, [log], replications=1)
     assert "customers" in capsys.readouterr().out
