@@ -42,7 +42,9 @@ def draw_up_shortlist(run: Run) -> Shortlist:
     choices = [each.name for each in card.others if each.name not in barred and not card.shuts_more_out(each)]
     choice = baseline if decision.verdict is Verdict.KEEP or not choices else decision.option
     if card.has_market and card.uses_npv and not standings:
-        gains = {baseline: 0.0} | {name: card.get_mean_gain(card.get_result(name)) for name in choices}
+        gains = {baseline: 0.0} | {
+            each.name: card.get_mean_gain(each) for each in card.others if each.name in choices
+        }
         leader = max(gains, key=gains.__getitem__)
         if leader == choice or (choice is None and leader in (baseline, decision.subject)):
             return Shortlist(run, choice, frozenset(gains))

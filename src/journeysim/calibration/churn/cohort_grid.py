@@ -275,7 +275,9 @@ def _is_level(cohort: _Cohort) -> bool:
 def _list_possible_measures(grid: CohortGrid, values: FloatArray, kind: str) -> set[str]:
     """Return the measures under which no cohort grows, or loses more customers than it had."""
     cohorts = [
-        _to_counts(_Cohort("", np.flatnonzero(seen) * 1.0, row[seen], size, is_relative=False), kind)
+        _to_counts(
+            _Cohort("", np.flatnonzero(seen).astype(np.float64), row[seen], size, is_relative=False), kind
+        )
         for row, seen, size in zip(values, ~np.isnan(values), grid.sizes, strict=True)
         if seen.any()
     ]
@@ -393,7 +395,8 @@ def _count_remaining(cohort: _Cohort, measure: str) -> _Cohort:
         # A rate in period 0 is that of the first period, unless it only marks the start.
         is_from_zero = cohort.ages[0] == 0 and cohort.values[0] < cohort.size
         ages = cohort.ages + (cohort.ages[:2].max() if is_from_zero else 0)
-        return replace(cohort, ages=ages, values=cohort.size * np.cumprod(cohort.values / cohort.size))
+        kept = np.cumprod(cohort.values / cohort.size, dtype=np.float64)
+        return replace(cohort, ages=ages, values=kept * cohort.size)
     if np.isnan(cohort.size):
         hint = (
             "add a column with the size of each cohort, or --measure remaining if the cells count those who "
