@@ -149,6 +149,38 @@ def test_waits_come_back(trips, name):
         assert abs(fitted[place][0] - mean) < 3 * np.hypot(deviation, fitted[place][1]), place
 
 
+def test_an_unlucky_export_tells_the_true_map_from_a_wrong_one(tmp_path):
+    text, days = MAPS["hotline"]
+    trip = make_trip(tmp_path, text, days, seed=7)  # its waits are 2.5 standard errors too short
+    assert judge(trip.true, trip.records, MONDAY).fits() is not False
+    slower = parse_journey(text.replace("mean: 4 min", "mean: 4.5 min"))
+    assert judge(slower, trip.records, MONDAY).fits() is False
+
+
+def test_machines_are_named_as_not_recovered(trips):
+    assert any("machines" in line for line in trips("branch").records.log.reading)
+
+
+@pytest.mark.parametrize(
+    ("hours", "staff"),
+    [
+        ("08:00-20:00", "count: 2"),
+        ("09:00-15:00", "shifts: {all: {people: 2, on: mon-fri, break: 30 min, between: 11:00-12:00}}"),
+    ],
+)
+def test_shifts_need_no_more_people_than_the_log_has(tmp_path, hours, staff):
+    text = f"""
+journey: Desk
+hours: {{mon-fri: {hours}}}
+arrivals: 20 per hour
+staff: {{clerks: {{{staff}}}}}
+touchpoints: {{desk: {{served_by: clerks, service_time: 5 min}}}}
+"""
+    trip = make_trip(tmp_path, text, 10)
+    shifts = trip.fitted.document.data["staff"]["clerks"]["shifts"]
+    assert sum(int(shift["people"]) for shift in shifts.values()) == 2
+
+
 def test_a_wrong_back_office_is_rejected(trips):
     faster = parse_journey(MAPS["mortgage"][0].replace("service_time: 2 h", "service_time: 1 h"))
     assert judge(faster, trips("mortgage").records, MONDAY).fits() is False

@@ -392,7 +392,8 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
         outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
         reading = [
-            lazy_format("steps exported by journeysim; if there are several options, only the first is used")
+            lazy_format("steps exported by journeysim; if there are several options, only the first is used"),
+            lazy_format("exports do not mark machines, so a fitted map treats any as employees"),
         ]
         booked = is_booked_visit(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
         if booked:

@@ -403,7 +403,12 @@ class MapRenderer:
     @cached_property
     def _rosters(self) -> dict[str, dict[str, str]]:
         fit = self.fit
-        return build_typical_rosters(fit.presence, fit.groups, fit.days.hours) if fit.groups else {}
+        named = {
+            group: fit.steps.filter(pl.col("line").is_in(lines))["server"].drop_nulls().n_unique()
+            for group, lines in fit.groups.items()
+            if fit.told_by_services
+        }
+        return build_typical_rosters(fit.presence, fit.groups, fit.days.hours, named) if fit.groups else {}
 
     def _build_recorded(self) -> MapEntry:
         fit = self.fit

@@ -44,7 +44,10 @@ class _InferredShift:
 
 
 def build_typical_rosters(
-    presence: Presence, groups: Mapping[str, Sequence[str]], hours: Mapping[int, Span]
+    presence: Presence,
+    groups: Mapping[str, Sequence[str]],
+    hours: Mapping[int, Span],
+    headcounts: Mapping[str, int] | None = None,
 ) -> dict[str, dict[str, str]]:
     """Build the typical roster of each staff group, as YAML text for a map.
 
@@ -52,6 +55,7 @@ def build_typical_rosters(
     ----------
     groups : the queues that each staff group serves.
     hours : opening hours by weekday, in minutes after midnight.
+    headcounts : the number of people whom the log names at the queues of each group.
 
     Returns
     -------
@@ -69,7 +73,8 @@ def build_typical_rosters(
     rosters: dict[str, dict[str, str]] = {}
     for number, name in enumerate(groups):
         key, value = _format_roster(
-            {similar_days: (opened, of_all[number]) for similar_days, (opened, of_all) in counts.items()}
+            {similar_days: (opened, of_all[number]) for similar_days, (opened, of_all) in counts.items()},
+            (headcounts or {}).get(name, 0),
         )
         rosters[name] = {key: value}
         if key == "shifts" and (absent := _format_absences(presence, number, counts)):
@@ -101,14 +106,16 @@ def _format_absences(presence: Presence, group: int, similar_days: Iterable[tupl
     )
 
 
-def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
+def _format_roster(
+    by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]], headcount: int
+) -> tuple[str, str]:
     """Format a staff group's roster as a YAML key and value.
 
     The roster is built from opening times and half-hourly headcounts.
     """
     worked: dict[tuple[str, str], list[int]] = {}
     for similar_days, (opened, counts) in by_weekday.items():
-        for shift in infer_shifts(counts):
+        for shift in infer_shifts(counts, headcount):
             is_whole = shift.span == (0, counts.size)
             start, end = (opened + 30 * at for at in shift.span)
             text = "" if is_whole else f", hours: {format_time(start)}-{format_end_time(end)}"
@@ -127,26 +134,35 @@ def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -
     return ("shifts", value) if value else ("count", " 0")
 
 
-def infer_shifts(counts: IntArray) -> list[_InferredShift]:
+def infer_shifts(counts: IntArray, headcount: int = 0) -> list[_InferredShift]:
     """Infer work shifts from the number of staff on duty in each half hour.
 
     The result is the fewest shifts that reproduce the headcounts, exactly or nearly.
 
     A dip in the middle of the day is treated as breaks if it amounts to at most 2 hours per person.
-    Otherwise, each continuous period on duty becomes a separate shift.
+    Otherwise, each continuous period on duty becomes a separate shift. The usual limits on the length of a
+    shift are dropped if they would take more people than a known ``headcount``.
     """
+    shifts = _cover_counts(counts, _MAX_SHIFT_SLOTS, _MAX_SLOTS_WITHOUT_BREAK)
+    if counts.max(initial=0) <= headcount < sum(shift.people for shift in shifts):
+        return _cover_counts(counts, counts.size, 0)
+    return shifts
+
+
+def _cover_counts(counts: IntArray, longest: int, longest_without_break: int) -> list[_InferredShift]:
+    """Return the shifts and breaks that give these headcounts, within the limits on a shift's length."""
     before, after = np.maximum.accumulate(counts), np.maximum.accumulate(counts[::-1])[::-1]
     present = np.minimum(before, after)
     missing = present - counts
     if missing.any():
         first, last = np.flatnonzero(missing)[[0, -1]] + (0, 1)
-        whole = [*_stack_shifts(present)]
+        whole = [*_stack_shifts(present, longest)]
         with_break = [
             shift
             for shift in whole
             if shift.span[0] < first
             and last < shift.span[1]
-            and shift.span[1] - shift.span[0] > _MAX_SLOTS_WITHOUT_BREAK
+            and shift.span[1] - shift.span[0] > longest_without_break
         ]
         people = sum(shift.people for shift in with_break)
         length = max(math.ceil(missing.sum() / people - 0.5), 1) if people else _MAX_BREAK_SLOTS + 1
@@ -161,10 +177,10 @@ def infer_shifts(counts: IntArray) -> list[_InferredShift]:
                 else shift
                 for shift in whole
             ]
-    return [*_stack_shifts(counts)]
+    return [*_stack_shifts(counts, longest)]
 
 
-def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
+def _stack_shifts(counts: IntArray, longest: int) -> Iterator[_InferredShift]:
     """Convert staff counts over the day to individual work shifts.
 
     The nth person works whenever the headcount is at least n.
@@ -174,8 +190,7 @@ def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
         for is_there, run in groupby(enumerate(counts >= number), lambda item: bool(item[1])):
             if is_there:
                 half_hours = [at for at, _ in run]
-                # Split periods longer than 10 hours into several shifts.
-                parts = -(-len(half_hours) // _MAX_SHIFT_SLOTS)
+                parts = -(-len(half_hours) // longest)
                 edges = [half_hours[0] + len(half_hours) * part // parts for part in range(parts + 1)]
                 spans.update(pairwise(edges))
     return (_InferredShift(people, span) for span, people in sorted(spans.items()))

@@ -16,6 +16,7 @@ from typing import Any
 
 import numpy as np
 import polars as pl
+from scipy.special import stdtrit
 
 from journeysim.calibration.estimation.back_office import IS_FILE, spread_files_over_days
 from journeysim.calibration.estimation.fit import to_steps
@@ -338,9 +339,12 @@ class CaseVerdict:
         return all(self._may_be_chance(name, error) for name, error in self._large_errors.items())
 
     def _may_be_chance(self, name: str, error: Estimate) -> bool:
-        # A backlog lasts for days, so the interval across days alone understates chance.
-        factor = math.exp(_CHANCE_SPREADS * self.test.spread.get(name, 0.0))
-        return error.low < 0 < error.high or 1 / factor < 1 + error.mean < factor
+        # Either spread can understate chance: a backlog lasts for days, and replications may be few.
+        ratio, spread = 1 + error.mean, self.test.spread.get(name, 0.0)
+        if ratio > 0 and math.isfinite(error.half_width):
+            standard_error = error.half_width / float(stdtrit(len(self.test.dates) - 1, 0.975))
+            spread = max(spread, standard_error / ratio)
+        return error.low < 0 < error.high or (ratio > 0 and abs(math.log(ratio)) < _CHANCE_SPREADS * spread)
 
     @property
     def trust(self) -> Trust:
