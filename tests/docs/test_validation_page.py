@@ -135,7 +135,7 @@ def test_seven_years_of_fader_and_hardies_cohorts_predict_twelve() -> None:
 def test_readme_gives_the_range_of_the_errors_on_real_waits(readme: str) -> None:
     record = VALIDATION_PAGE.read_text(encoding="utf-8").split("\n## ")[0]
     errors = [int(error) for error in re.findall(r"(\d+)% \|$", record, re.MULTILINE)]
-    assert (len(errors), sum(error <= 10 for error in errors)) == (8, 3)
+    assert (len(errors), sum(error <= 10 for error in errors)) == (8, 4)
     for text in (record, (ROOT / readme).read_text(encoding="utf-8")):
         assert re.search(rf"\b{min(errors)}% (to|至) {max(errors)}%", text)
 
