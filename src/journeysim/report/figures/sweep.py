@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping, Sequence
-from itertools import cycle
+from itertools import cycle, pairwise
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -42,8 +43,23 @@ _LINE_MARKERS = "^vPX<>*"
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
 _RANGE: Mapping[str, Any] = {"color": NO_TONE.colour_on_dark, "marker": "s"}
 _Styles = Mapping[str, Mapping[str, Any]]
-_Label = tuple[float, Sequence[float], str, Mapping[str, Any]]
-"""The position, the possible heights, the text and the style of a label."""
+_HALF_LINE, _MARK_RADIUS = 0.12, 0.09
+
+
+class _Box(NamedTuple):
+    """The room that something takes in a panel."""
+
+    x: float
+    y: float
+    half_width: float = 0.02
+    half_height: float = 0.02
+
+    def is_clear_of(self, others: Sequence[_Box]) -> bool:
+        return all(
+            abs(self.x - each.x) > self.half_width + each.half_width
+            or abs(self.y - each.y) > self.half_height + each.half_height
+            for each in others
+        )
 
 
 class _Spot(NamedTuple):
@@ -61,8 +77,8 @@ def plot_sweep(
 ) -> Figure:
     """Plot the main results against the first swept key, with a line for each variant or further value.
 
-    Every axis includes zero. Variants stand slightly apart at each value and have numbered axes, since only
-    the first one's points are labelled. A `ValueError` is raised if no key is swept.
+    Every axis but that of retention includes zero. Variants stand slightly apart at each value and have
+    numbered axes, since only the first one's points are labelled. A `ValueError` is raised without a sweep.
     """
     with (
         use_language(result.scenario.spoken(language)),
@@ -85,7 +101,7 @@ def plot_sweep(
                 middle, width, row = (left + right) / 2, right - left - 0.3, first[key].row
                 board.draw_banner(left, right, BANNER, _(LINKS[row.link]))
                 board.write(middle, BANNER - 0.4, row.label, 16, width, lines=2, va="top")
-                board.write(middle, _FLOOR - 0.95, content.key, 15, width, lines=2, va="top")
+                board.write(middle, _FLOOR - 0.88, content.key, 15, width, lines=2, va="top")
                 room = _AXIS_WIDTH * content.has_variants
                 places = _place_points(content.points, left + room + _INSET, right - _INSET)
                 _draw_panel(board, content, key, styles, places)
@@ -127,22 +143,28 @@ def _draw_panel(
     panels = {each: content.panels[each.variant][key] for each in x}
     cells = {each: panel.row.cells[each.option] for each, panel in panels.items()}
     ranges = {each: panel.ranges.get(each.option, ()) for each, panel in panels.items()}
-    values = np.concatenate([[0.0, *map(get_drawn_value, cells.values())], *ranges.values()])
-    low, panel = np.nanmin(values), panels[content.points[0]]
+    panel = panels[content.points[0]]
+    values = np.concatenate([[panel.origin, *map(get_drawn_value, cells.values())], *ranges.values()])
+    low = np.nanmin(values)
+    if panel.origin:  # a short axis of retention grows downwards, so that it stays below 100%
+        low = min(low, np.nanmax(values) - panel.least_scale)
     gaps = {each: 0.33 + 0.2 * cell.text.count("\n") for each, cell in cells.items()}
     # A loss is labelled below its point, which needs room above the ticks.
-    floor = _FLOOR + max((2 * gaps[each] - 0.4 for each in x if cells[each].value < 0), default=0.0)
+    floor = _FLOOR + max(
+        (2 * gaps[each] - 0.4 for each in x if cells[each].value < panel.origin), default=0.0
+    )
     high = max(np.nanmax(values), low + panel.least_scale)
     levels = choose_levels([low, high]) if content.has_variants else [low, high]
     scale = (levels[0], levels[-1]), (floor, _CEILING)
     y = {each: float(np.interp(get_drawn_value(cell), *scale)) for each, cell in cells.items()}
-    ends, zero = (min(x.values()), max(x.values())), float(np.interp(0, *scale))
+    ends, zero = (min(x.values()), max(x.values())), float(np.interp(panel.origin, *scale))
     if content.has_variants:
         numbers = _format_levels(levels, panel.row)
         _draw_axis(board, ends[0] - 0.4, ends[1] + 0.3, numbers, np.interp(levels, *scale))
     board.draw_line([ends[0] - 0.3, ends[1] + 0.3], [zero] * 2, BASELINE_COLOUR)
     dodged, weight = _dodge_variants(x, [*content.panels]), 0.6 if content.has_variants else 1.0
-    _draw_lines(board, styles, dodged, y, 3 * weight)
+    taken = _draw_lines(board, styles, dodged, y, 3 * weight)
+    taken.append(_Box(sum(ends) / 2, zero, (ends[1] - ends[0]) / 2 + 0.3))
     order = sorted(x, key=lambda each: (not each.is_recommended, not each.is_baseline, x[each] not in ends))
     spots = {
         each: _Spot(x[each], y[each], np.interp(ranges[each], *scale), cells[each], gaps[each])
@@ -151,40 +173,93 @@ def _draw_panel(
     for point, spot in spots.items():
         style = styles[content.baseline if point.is_baseline else point.line]
         _draw_point(board, point, style, (dodged[point], spot.y), spot.band, weight)
-    labels = _label_points(spots, content.points[0].variant, panel.row.link, zero)
-    ticks = {x[each]: each.tick for each in order}
-    labels += [
-        (at, (_FLOOR - 0.58, _FLOOR - 0.83)[: 1 + (len(ticks) < 7)], text, {}) for at, text in ticks.items()
-    ]
-    marks = [(x[each], y[each], 0.05) for each in x if y[each] > 0]
-    crossings = [(x[each], zero, 0.1) for each, span in ranges.items() if span and span[0] < 0 < span[1]]
-    _write_labels(board, labels, [*marks, *crossings], 0.82 if content.has_variants else 1.0)
+        if not np.isnan(spot.y):
+            radius = _MARK_RADIUS * weight * (2 if point.is_recommended else 1)
+            taken.append(_Box(dodged[point], spot.y, radius, radius))
+        if spot.band.size:
+            taken.append(_Box(dodged[point], spot.band.mean(), _MARK_RADIUS, np.ptp(spot.band) / 2))
+    taken += _write_ticks(board, {x[each]: each.tick for each in order if each.tick})
+    # Labels keep out of the neighbouring panels and off the numbers of the axis.
+    left = ends[0] - (0.45 if content.has_variants else _INSET)
+    taken += [_Box(side, zero, 0, np.inf) for side in (left, ends[1] + _INSET)]
+    labelled = {each: spot for each, spot in spots.items() if each.variant == content.points[0].variant}
+    _label_points(board, labelled, taken, panel.row.link, zero, 13 if content.has_variants else 16)
 
 
 def _draw_lines(
     board: Board, styles: _Styles, x: Mapping[Point, float], y: Mapping[Point, float], width: float
-) -> None:
+) -> list[_Box]:
+    """Draw the lines, and return the room that they take."""
+    taken: list[_Box] = []
     for name, style in styles.items():
         line = [each for each in x if each.line == name and each.place is not None]
         board.draw_line([x[each] for each in line], [y[each] for each in line], style["color"], width)
+        for start, end in pairwise((x[each], y[each]) for each in line):
+            if (length := math.dist(start, end)) > 0:
+                taken += (_Box(*at) for at in np.linspace(start, end, math.ceil(length / 0.04)).tolist())
+    return taken
 
 
-def _label_points(spots: Mapping[Point, _Spot], variant: str, link: str, zero: float) -> list[_Label]:
-    """Return the labels of one variant's points, clear of their ranges and of the other variants nearby."""
-    labels: list[_Label] = []
-    labelled = {point: spot for point, spot in spots.items() if point.variant == variant}
-    for point, (x, y, band, cell, gap) in labelled.items():
-        tone = TONES.get(cell.judgement) if link == "money" else None
-        at = np.nan_to_num(y, nan=_CEILING)
-        neighbours = [each.y - at for each in labelled.values() if each.x == x]
-        twins = [spot for each, spot in spots.items() if each.option == point.option]
-        covered = np.concatenate(
-            [band, *([each.y, *each.band] for each in twins if abs(each.y - at) < 2 * gap)]
-        )
-        sides = _list_free_sides(-gap if at < zero else gap, neighbours)
-        heights = [_clear_range(at, side, covered) for side in sides]
-        labels.append((x, heights, cell.text, _choose_label_style(point, tone)))
-    return labels
+def _measure(text: str, size: float) -> float:
+    """Return roughly the width of a label."""
+    return min(max(map(measure_display_width, text.split("\n"))) * size / 102, _LABEL_WIDTH)
+
+
+def _write_ticks(board: Board, ticks: Mapping[float, str]) -> list[_Box]:
+    """Write the ticks on one row, smaller if they are close. Those that still collide are left out."""
+    fitting = (
+        1.6 * (right - left) / (_measure(ticks[left], 1) + _measure(ticks[right], 1))
+        for left, right in pairwise(sorted(ticks))
+    )
+    size = max(min([16, *fitting]), 11)
+    room = max(0.9 * min(np.diff(sorted(ticks)), default=_LABEL_WIDTH), _LABEL_WIDTH / 2)
+    taken: list[_Box] = []
+    for x, text in ticks.items():
+        box = _Box(x, _FLOOR - 0.62, min(_measure(text, size), room) / 2 + 0.01, _HALF_LINE)
+        if box.is_clear_of(taken):
+            board.write(box.x, box.y, text, size, min(room, _LABEL_WIDTH), lines=2)
+            taken.append(box)
+    return taken
+
+
+def _label_points(
+    board: Board, spots: Mapping[Point, _Spot], taken: list[_Box], link: str, zero: float, size: float
+) -> None:
+    """Write each point's figure in the first free place beside it, if there is one."""
+    size *= 0.87 if any(measure_display_width(each.cell.text) > 6 for each in spots.values()) else 1
+    written: list[_Spot] = []
+    for point, spot in spots.items():
+        text = spot.cell.text
+        if not text or any(_is_crowded(spot, each) for each in written):
+            continue
+        places = _list_label_places(spot, [*spots.values()], _measure(text, size) / 2, zero)
+        if box := next((each for each in places if each.is_clear_of(taken)), None):
+            style = _choose_label_style(point, TONES.get(spot.cell.judgement) if link == "money" else None)
+            board.write(box.x, box.y, text, size, _LABEL_WIDTH, lines=1 + (" " in text), **style)
+            written.append(spot)
+            taken.append(box)
+
+
+def _is_crowded(spot: _Spot, other: _Spot) -> bool:
+    """Return whether a point's label would repeat another's, or could be mistaken for it."""
+    if spot.x == other.x:
+        return spot.cell.text == other.cell.text
+    return math.dist(spot[:2], other[:2]) < 3 * _MARK_RADIUS
+
+
+def _list_label_places(spot: _Spot, spots: Sequence[_Spot], half_width: float, zero: float) -> list[_Box]:
+    """Return the places for a label, best first: above or below its point, beside it, and further out."""
+    y = float(np.nan_to_num(spot.y, nan=_CEILING))
+    neighbours = [each.y - y for each in spots if each.x == spot.x]
+    sides = _list_free_sides(-spot.gap if y < zero else spot.gap, neighbours)
+    shifts = [share * half_width for share in (0, 0.5, -0.5, 1, -1)]
+    near, far = (
+        [(shift, _clear_range(y, reach * side, spot.band)) for shift in shifts for side in sides]
+        for reach in (1, 1.7)
+    )
+    beside = [(sign * (half_width + 2 * _MARK_RADIUS), y) for sign in (1, -1)]
+    half_height = _HALF_LINE * (1 + 2 * spot.cell.text.count("\n"))
+    return [_Box(spot.x + shift, at, half_width, half_height) for shift, at in (*near, *beside, *far)]
 
 
 def _draw_point(
@@ -244,22 +319,3 @@ def _choose_label_style(point: Point, tone: Tone | None) -> Mapping[str, Any]:
     if tone:
         return {**STRONG, "color": tone.colour}
     return STRONG if point.is_recommended else {"color": OPTION_COLOUR}
-
-
-def _write_labels(
-    board: Board, labels: Sequence[_Label], taken: list[tuple[float, float, float]], scale: float
-) -> None:
-    """Write each label at its first free height, if any. ``taken`` has centres and half widths."""
-    paper = {"fc": "white", "alpha": 0.85, "lw": 0, "pad": board.scale}
-    written = set()
-    for x, heights, text, style in labels:
-        if (x, text) in written:  # lines that coincide share their label
-            continue
-        written.add((x, text))
-        size = scale * (17 if (length := measure_display_width(text)) < 6 else 15)
-        half = min(length * size / 115, _LABEL_WIDTH) / 2
-        for y in heights:
-            if text and all(abs(x - at) > half + room or abs(y - other) > 0.22 for at, other, room in taken):
-                board.write(x, y, text, size, _LABEL_WIDTH, lines=1 + (" " in text), bbox=paper, **style)
-                taken.append((x, y, half))
-                break
