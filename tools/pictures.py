@@ -19,6 +19,7 @@ from contextlib import contextmanager
 from functools import cache, partial
 from html import escape
 from pathlib import Path
+from typing import Literal
 
 import matplotlib as mpl
 import numpy as np
@@ -257,11 +258,17 @@ def draw_towns() -> None:
 
 
 def draw_chains() -> None:
-    """Draw the chain and the curve by wait for the example of the English and the Chinese README."""
+    """Draw the chain for the example of the English and the Chinese README."""
     for suffix in LANGUAGE_SUFFIXES.values():
-        result = run_readme_example(suffix)
-        save_persona_map(result.plot("chain"), PICTURES / f"chain{suffix}.png")
-        save_persona_map(result.plot("by_wait"), PICTURES / f"by-wait{suffix}.png")
+        save_persona_map(run_readme_example(suffix).plot("chain"), PICTURES / f"chain{suffix}.png")
+
+
+def draw_example(scenario: str, kind: Literal["sweep", "by_wait"], picture: str) -> None:
+    """Draw one plot of a bundled scenario, in English and Chinese."""
+    result = run(load_scenario(ROOT / "scenarios" / f"{scenario}.yaml"), steps=False)
+    for language, suffix in LANGUAGE_SUFFIXES.items():
+        figure = result.named_in(language).plot(kind, language=language)
+        save_persona_map(figure, PICTURES / f"{picture}{suffix}.png")
 
 
 def save_persona_map(figure: Figure, path: Path) -> None:
@@ -336,6 +343,8 @@ GROUPS: dict[str, Callable[[], None]] = {
     "blueprint": draw_city_branch,
     "journey": draw_persona_maps,
     "chain": draw_chains,
+    "queue-times": partial(draw_example, "queue-times", "sweep", "queue-times"),
+    "by-wait": partial(draw_example, "advisers-help", "by_wait", "by-wait"),
     "town": draw_towns,
     "sketches": draw_sketches,
 }

@@ -84,3 +84,14 @@ def test_guide_follows_the_language_of_a_terminal(monkeypatch):
     monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
     assert journeysim("guide", at_terminal=True).stdout.startswith("写一张旅程图\n")
     assert journeysim("guide").stdout.startswith("Write a map\n")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["hotline", "热线"])
+def test_callers_mind_the_same_waits_more_than_visitors_would(name):
+    callers, visitors = (
+        run(parse_scenario(text, name, ROOT), days=2, replications=2, jobs=1, steps=False).options[0].metrics
+        for text in (SCENARIOS[name], SCENARIOS[name].replace(", acceptable_wait: 1-5 min", ""))
+    )
+    assert callers["wait_mean_min"].mean == visitors["wait_mean_min"].mean
+    assert callers["good_visits_fraction"].mean < visitors["good_visits_fraction"].mean

@@ -27,7 +27,15 @@ _EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext
 """The folders that contain the built-in examples."""
 _BEST = [
     f"scenarios/{name}"
-    for name in ("advisers-help", "lunch-hour", "bad-month", "viral-video", "decide-in-a-week", "win-back")
+    for name in (
+        "queue-times",
+        "advisers-help",
+        "lunch-hour",
+        "bad-month",
+        "viral-video",
+        "decide-in-a-week",
+        "win-back",
+    )
 ]
 _CHECKS = ["journeys/classic-bank", "journeys/machine-repair", "scenarios/city", "journeys/measured-branch"]
 _GUIDE_PAGES = {"en": "docs/how-to/write-a-map.md", "zh": "docs/zh/write-a-map.md"}
