@@ -146,6 +146,8 @@ def _to_text(value: Any) -> str:
 
 def format_value(path: str, value: Any) -> str:
     """Return a value in the answer's words, if it has any."""
+    if is_duration(value):  # a command line has "5min"
+        value = re.sub(r"(?<=\d)(?=[a-z])", " ", value)
     opening = _("{key} set to {value}").format(key=name_setting(path), value="")
     text = describe_setting(path, value) if isinstance(value, str | float) else ""
     return text.removeprefix(opening).strip() if text.startswith(opening) else _to_text(value)
