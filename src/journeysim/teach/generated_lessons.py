@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import cycle, product
 from pathlib import Path
+from statistics import fmean
 from typing import Any
 
 import numpy as np
@@ -27,11 +28,12 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.running.progress import Progress
+from journeysim.scenario.circumstances import list_circumstances
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.scenario_loader import scenario_from_journey, what_if
+from journeysim.scenario.sweeps import list_sweep_points, list_swept_paths
 from journeysim.scenario.unasked_changes import keep_bookings
-from journeysim.teach.guesses import write_guesses
+from journeysim.teach.guesses import LEAST_EFFECT_TO_GUESS, write_guesses
 from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import (
     TODAY,
@@ -41,9 +43,9 @@ from journeysim.teach.lesson_loader import (
     has_same_structure,
     parse_lesson,
 )
-from journeysim.teach.lesson_numbers import LessonResults, PairedMetrics, find_typical_seed, simulate_lesson
+from journeysim.teach.lesson_numbers import SEEDS, LessonResults, PairedMetrics, simulate_lesson
 from journeysim.teach.option_changes import describe_option
-from journeysim.teach.playback import WAIT
+from journeysim.teach.playback import PILES, WAIT
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
@@ -51,22 +53,24 @@ GAME_LESSON = Path("who-eats-at-noon")
 
 _TEXTS = {
     "gave_up": (
-        gettext_noop("{option}. On this day, {before} give up and leave. How many will with the change?"),
-        gettext_noop("*{now}* give up, against {before} today."),
+        gettext_noop("{option}. On this day, {before} gave up and left. How many will with the change?"),
+        gettext_noop("*{now}* gave up, instead of {before}."),
         gettext_noop(
-            "On a typical day {median:gave_up:today} give up. With this change: {median:gave_up:changed}."
+            "On a typical day {median:gave_up:today} gave up. With this change: {median:gave_up:changed}."
         ),
     ),
     "hung_up": (
-        gettext_noop("{option}. On this day, {before} hang up unanswered. How many will with the change?"),
-        gettext_noop("*{now}* hang up, against {before} today."),
+        gettext_noop("{option}. On this day, {before} hung up unanswered. How many will with the change?"),
+        gettext_noop("*{now}* hung up, instead of {before}."),
         gettext_noop(
-            "On a typical day {median:gave_up:today} hang up. With this change: {median:gave_up:changed}."
+            "On a typical day {median:gave_up:today} hung up. With this change: {median:gave_up:changed}."
         ),
     ),
     "unhappy": (
-        gettext_noop("{option}. On this day, {before} go home dissatisfied. How many will with the change?"),
-        gettext_noop("*{now}* go home dissatisfied, against {before} today."),
+        gettext_noop(
+            "{option}. On this day, {before} went home dissatisfied. How many will with the change?"
+        ),
+        gettext_noop("*{now}* went home dissatisfied, instead of {before}."),
         gettext_noop(
             "Dissatisfied on a typical day: {median:unhappy:today}. "
             "With this change: {median:unhappy:changed}."
@@ -76,6 +80,8 @@ _TEXTS = {
 """The question, the answer and the typical-day sentence of a generated lesson, by topic."""
 _NEWS = {-1: "good", 0: "", 1: "bad"}
 """What it means that a count falls, stays or rises."""
+_LEAST_SPREADS = (1, 1, 1, 0.1, 0.1)
+"""The precision with which a lesson shows the three counts and two waits by which its day is chosen."""
 _ONE_FEWER_LABEL = gettext_noop("One fewer: {staff}")
 _FAILURE_LABEL = gettext_noop("{touchpoint}: {share} fail")
 _DURATION_LABEL = gettext_noop("{touchpoint}: {n} min")
@@ -90,7 +96,8 @@ def generate_lessons(
 
     For a map without a scenario, generate a lesson about one absent employee. If the scenario has a market,
     each lesson ends with the option's effect on the number of customers. A journey of several visits is shown
-    as its animation, and any other as a day at the branch.
+    as its animation, and any other as a day at the branch. A sweep with nothing to choose opens with its
+    largest effect.
 
     Parameters
     ----------
@@ -118,6 +125,8 @@ def generate_lessons(
                 for option in others
                 if has_same_structure(today.journey, option.journey)
             ]
+            if _is_sweep_without_choice(scenario, others):
+                lessons.sort(key=_measure_effect, reverse=True)
         lessons = [replace(each, change=describe_option(scenario, each.changed)) for each in lessons]
     if not lessons:
         problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
@@ -183,6 +192,19 @@ def build_game_lesson(path: Path, journey: Journey, language: Language | None = 
         return parse_lesson(replace(document, data={**written, "market": None}))
 
 
+def _is_sweep_without_choice(scenario: Scenario, others: Sequence[Option]) -> bool:
+    """Return whether the options will form a `Scorecard.curve`, for which a day's lesson has no run."""
+    points = list_sweep_points(scenario)
+    unchosen = list_circumstances(scenario) & points.keys()
+    return len(list_swept_paths(points)) == 1 and all(option.name in unchosen for option in others)
+
+
+def _measure_effect(lesson: Lesson) -> tuple[float, float]:
+    """Return how far a typical day's bad endings move and, to break a tie, its mean wait."""
+    difference = simulate_lesson(lesson).typical.compute_difference
+    return abs(difference("gave_up") + difference("unhappy")), abs(difference(WAIT))
+
+
 def _add_absence_option(scenario: Scenario) -> Scenario:
     """Add a what-if option in which one member of the largest staff group is absent.
 
@@ -233,23 +255,8 @@ def _build_option_lesson(
 ) -> Lesson:
     """Build a training lesson on how a what-if option affects queue abandonment.
 
-    The lesson is about unhappy customers instead if only their number changes.
+    The lesson is about unhappy customers instead if their number is the better one to guess.
     """
-    lesson = _build_pile_lesson(
-        "gave_up", scenario, today, option, start_progress(option.name, gettext_noop("days"))
-    )
-    typical = simulate_lesson(lesson).typical
-    if not _find_direction(typical, "gave_up") and _find_direction(typical, "unhappy"):
-        lesson = _build_pile_lesson("unhappy", scenario, today, option)
-    return lesson
-
-
-def _build_pile_lesson(
-    pile: str, scenario: Scenario, today: Option, option: Option, progress: Progress | None = None
-) -> Lesson:
-    """Build a training lesson that asks how many customers give up or leave unhappy on a typical day."""
-    topic = "hung_up" if pile == "gave_up" and today.journey.is_phone_line else pile
-    question, answer, typical = map(_, _TEXTS[topic])
     # The texts and guesses are completed once the days have been simulated.
     file = LessonFile.model_validate(
         {
@@ -257,12 +264,12 @@ def _build_pile_lesson(
             "language": str(get_language()),
             "journey": {},
             "seed": scenario.seed,
-            "ask": question,
+            "ask": "?",
             "guesses": write_guesses(0, 0)[0],
             "right": 1,
             "changed": {},
-            "show": {**_format_playback_hours(today), "pile": pile},
-            "reveal": answer,
+            "show": _format_playback_hours(today),
+            "reveal": "?",
         }
     )
     # model_construct skips the length limit, because option names in a scenario can be longer.
@@ -278,22 +285,67 @@ def _build_pile_lesson(
     lesson = Lesson(
         file, option.name, None, replace(scenario, options=(today, option)), None, Document({}, "")
     )
-    results = simulate_lesson(lesson, progress)
-    seed = find_typical_seed(lesson, results, _list_agreeing_days(results, pile))
+    results = simulate_lesson(lesson, start_progress(option.name, gettext_noop("days")))
+    days = [results.by_seed[seed][0] for seed in SEEDS]
+    before, now = fmean(day.today[WAIT] for day in days), fmean(day.changed[WAIT] for day in days)
+    return write_day_screens(lesson, before, now)
+
+
+def write_day_screens(
+    lesson: Lesson, today_wait_min: float, changed_wait_min: float, decimals: int = 1
+) -> Lesson:
+    """Return a generated lesson that states the given mean waits and asks about a day typical of them."""
+    waits = PairedMetrics({WAIT: today_wait_min}, {WAIT: changed_wait_min})
+    results = simulate_lesson(lesson)
+    pile = _choose_pile(results.typical)
+    topic = "hung_up" if pile == "gave_up" and lesson.today.journey.is_phone_line else pile
+    question, answer, typical = map(_, _TEXTS[topic])
+    seed = _choose_day(results, pile, waits)
     shown = results.by_seed[seed][1]
     before, now = round(shown.today[pile]), round(shown.changed[pile])
-    guesses, right = write_guesses(before, now)
+    visitors = sum(shown.changed[each] for each in PILES)
+    guesses, right = write_guesses(before, now, visitors)
+    assert lesson.file.show is not None
     of_day = {
         "seed": seed,
+        "show": lesson.file.show.model_copy(update={"pile": pile}),
         "ask": question.format(option="{option}", before=f"{before:,}"),
         "guesses": guesses,
         "right": right,
         "reveal": join_sentences(
-            [answer.format(now=f"{now:,}", before=f"{before:,}"), _describe_wait(shown)]
+            [answer.format(now=f"{now:,}", before=f"{before:,}"), _describe_wait(waits, decimals)]
         ),
-        "typical": join_sentences([typical, _describe_wait(results.typical)]),
+        "typical": typical,
     }
-    return replace(lesson, file=file.model_copy(update=of_day), news=_NEWS[_find_direction(shown, pile)])
+    return replace(
+        lesson, file=lesson.file.model_copy(update=of_day), news=_NEWS[_find_direction(shown, pile)]
+    )
+
+
+def _choose_pile(typical: PairedMetrics) -> str:
+    """Return those who give up, unless their number hardly moves and the dissatisfied show more."""
+    gave_up, unhappy = (
+        round(typical.changed[pile]) - round(typical.today[pile]) for pile in ("gave_up", "unhappy")
+    )
+    # Those who no longer give up may go home dissatisfied instead, which would read as bad news.
+    shows_more = abs(unhappy) > abs(gave_up) and unhappy * gave_up >= 0
+    return "unhappy" if shows_more and abs(gave_up) < LEAST_EFFECT_TO_GUESS else "gave_up"
+
+
+def _choose_day(results: LessonResults, pile: str, waits: PairedMetrics) -> int:
+    """Return the seed of the day that is nearest to both the typical counts and the mean waits."""
+
+    def list_figures(counted: PairedMetrics, waited: PairedMetrics) -> list[float]:
+        counts = counted.today[pile], counted.changed[pile], counted.compute_difference(pile)
+        return [*counts, waited.today[WAIT], waited.changed[WAIT]]
+
+    days = {seed: list_figures(watched, watched) for seed, (_whole, watched) in results.by_seed.items()}
+    low, high = np.quantile([days[seed] for seed in SEEDS], [0.25, 0.75], axis=0)
+    # A year has other kinds of day too, and its wait must not select a freak of this kind.
+    wanted = np.clip(list_figures(results.typical, waits), low, high)
+    spread = np.maximum(high - low, _LEAST_SPREADS)
+    candidates = _list_agreeing_days(results, pile) or days
+    return min(candidates, key=lambda seed: float(np.linalg.norm((days[seed] - wanted) / spread)))
 
 
 def _list_agreeing_days(results: LessonResults, pile: str) -> list[int]:
@@ -311,15 +363,17 @@ def _list_agreeing_days(results: LessonResults, pile: str) -> list[int]:
     return list_days(pile, WAIT) or list_days(pile)
 
 
-def _describe_wait(sides: PairedMetrics) -> str:
+def _describe_wait(sides: PairedMetrics, decimals: int) -> str:
     """Say how the mean wait changes."""
-    before, now = (_("{n} min").format(n=f"{side[WAIT]:.1f}") for side in (sides.today, sides.changed))
+    before, now = (
+        _("{n} min").format(n=f"{side[WAIT]:,.{decimals}f}") for side in (sides.today, sides.changed)
+    )
     sentences = {
-        -1: _("The mean wait falls from {before} to {now}."),
-        0: _("The mean wait stays at {now}."),
-        1: _("The mean wait rises from {before} to {now}."),
+        -1: _("Over all days, the mean wait falls from {before} to {now}."),
+        0: _("Over all days, the mean wait stays at {now}."),
+        1: _("Over all days, the mean wait rises from {before} to {now}."),
     }
-    return sentences[_find_direction(sides, WAIT)].format(before=before, now=now)
+    return sentences[_find_direction(sides, WAIT, decimals)].format(before=before, now=now)
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:
@@ -338,9 +392,9 @@ def _describe_invisible_change(journey: Journey, other: Journey) -> str:
     return ""
 
 
-def _find_direction(sides: PairedMetrics, metric: str) -> int:
+def _find_direction(sides: PairedMetrics, metric: str, wait_decimals: int = 1) -> int:
     """Return -1, 0 or 1 if a metric falls, stays or rises, when it is rounded as the lesson shows it."""
-    decimals = 1 if metric == WAIT else 0
+    decimals = wait_decimals if metric == WAIT else 0
     return int(np.sign(round(sides.changed[metric], decimals) - round(sides.today[metric], decimals)))
 
 

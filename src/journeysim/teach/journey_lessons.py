@@ -8,6 +8,7 @@ from math import isnan
 
 from journeysim.animation import build_animation
 from journeysim.animation.scene import find_main_wait
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.run_result import Run
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.journey.yaml.document import Document
@@ -52,6 +53,8 @@ def build_journey_lessons(
     if today.market is not None and not may_show_npv(scenario):
         long_enough = omit_npv(long_enough)
     run = run_year(long_enough, start_progress(scenario.name, gettext_noop("simulations")))
+    ranks = {each.name: rank for rank, each in enumerate(get_scorecard(run).curve)}
+    options = sorted(options, key=lambda option: ranks.get(option.name, len(ranks)))
     return [_build_lesson(run, replace(scenario, options=(today, option))) for option in options]
 
 

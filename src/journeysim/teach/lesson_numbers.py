@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from math import inf
@@ -320,16 +320,11 @@ def _check_branches_differ(lesson: Lesson, results: LessonResults) -> list[Probl
     return [make_problem(lesson.document, ("right",), problem, found, hint)]
 
 
-def find_typical_seed(lesson: Lesson, results: LessonResults, candidates: Collection[int] = ()) -> int:
+def find_typical_seed(lesson: Lesson, results: LessonResults) -> int:
     """Return the seed of the most typical simulated day.
 
     The lesson's own seed is preferred if its counts lie between the quartiles of the 20 days.
-
-    Parameters
-    ----------
-    candidates : seeds to choose from; if empty, all simulated seeds.
     """
-    candidates = candidates or results.by_seed
     if lesson.file.show is None:
         return lesson.file.seed
     pile = lesson.file.show.pile
@@ -347,9 +342,9 @@ def find_typical_seed(lesson: Lesson, results: LessonResults, candidates: Collec
         return float(max(abs(value - middle) / max(high - low, 1) for value, (low, middle, high) in rows))
 
     own = zip(collect_counts(lesson.file.seed), quartiles, strict=True)
-    if lesson.file.seed in candidates and all(low <= value <= high for value, (low, _, high) in own):
+    if all(low <= value <= high for value, (low, _, high) in own):
         return lesson.file.seed
-    return min(candidates, key=compute_distance)
+    return min(results.by_seed, key=compute_distance)
 
 
 def _check_day_is_typical(lesson: Lesson, results: LessonResults) -> Iterator[Problem]:

@@ -17,6 +17,7 @@ from journeysim.animation.document import PAGE_FOLDER as ANIMATION_FOLDER
 from journeysim.journey.schema.model import Journey
 from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.pages.assembly import assemble_page
+from journeysim.teach.generated_lessons import write_day_screens
 from journeysim.teach.lesson import GAME_PAGE
 from journeysim.teach.lesson_loader import Lesson
 from journeysim.teach.lesson_numbers import (
@@ -97,6 +98,8 @@ class LessonPage:
 
     def _build_lesson_data(self, lesson: Lesson, year: YearProjection | None) -> dict[str, Any]:
         """Return the page data for one lesson, with its placeholders filled in."""
+        if year and year.waits and lesson.is_generated and lesson.animation is None:
+            lesson = write_day_screens(lesson, **year.waits)
         file, watched = lesson.file, lesson.playback_span
         simulated = self._simulate_days(lesson)
         results, name = simulated.results, file.follow or _(_DEFAULT_CUSTOMER_NAME)

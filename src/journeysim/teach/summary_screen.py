@@ -46,7 +46,7 @@ def hash_wording(scenario: Scenario) -> str:
     return hashlib.sha256(json.dumps(dict(scenario.settings)).encode()).hexdigest()
 
 
-def build_summary_data(record: Mapping[str, Any]) -> dict[str, str] | None:
+def build_summary_data(record: Mapping[str, Any]) -> dict[str, Any] | None:
     """Return the texts and the picture of the summary screen, or None if the record cannot be read."""
     from journeysim.report.figures.chain import encode_chain
     from journeysim.report.figures.chain_content import ChainContent
@@ -56,4 +56,10 @@ def build_summary_data(record: Mapping[str, Any]) -> dict[str, str] | None:
     except ValidationError:
         return None
     image = encode_chain(content)
-    return {"title": content.title, "footer": content.footer, "picture": image.source, "alt": image.alt}
+    return {
+        "title": content.title,
+        "footer": content.footer,
+        "picture": image.source,
+        "alt": image.alt,
+        "halves": image.halves,
+    }

@@ -14,8 +14,11 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+import numpy as np
+
 from journeysim.answer.estimates.compared_run import get_samples
 from journeysim.answer.estimates.comparison import CUSTOMERS
+from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.results import MetricKey, summarise_options
 from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
@@ -68,6 +71,8 @@ class YearProjection:
     clear: Mapping[str, bool] = field(default_factory=dict)
     # from `build_town_data`, in the lesson's language; only in generated lessons, and saved by `TownArchive`
     town: Mapping[str, Any] = field(default_factory=dict, repr=False)
+    # the mean waits of the town and the chain, as arguments of `write_day_screens`; only in generated lessons
+    waits: Mapping[str, Any] = field(default_factory=dict)
 
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
         """Return how much a change to a branch shifts a metric on average, or None if not significant."""
@@ -103,7 +108,7 @@ def project_years(
         if not year_id:
             continue
         saved = _load_projection(lesson, year_id)
-        if saved and (year_id not in towns or towns[year_id].has_run):
+        if saved and (year_id not in towns or (towns[year_id].has_run and saved.waits)):
             years[year_id] = saved
         else:
             batches[_compute_batch_id(lesson)].setdefault(year_id, lesson)
@@ -122,7 +127,8 @@ def project_years(
         for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
             year = _summarise_year(result, left, right, year_id)
             if year_id in towns:
-                year = replace(year, chain=chain, clear=_judge_as_answer(result, right))
+                waits = _read_waits(result, left, right)
+                year = replace(year, chain=chain, clear=_judge_as_answer(result, right), waits=waits)
                 towns[year_id].keep(result, right)
             years[year_id] = year
             save_year(lesson, {key: value for key, value in asdict(year).items() if value != {}})
@@ -245,6 +251,13 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
 def _judge_as_answer(result: Run, option: str) -> dict[str, bool]:
     """Return whether the gain in customers is clear by the answer's test, which allows for other options."""
     return {CUSTOMERS: option in read_row(rank_rows(result).card, MetricKey("all", "", CUSTOMERS)).clear}
+
+
+def _read_waits(result: Run, left: str, right: str) -> dict[str, float]:
+    """Return the answer's mean wait for both sides, which is 0 where nobody queues, and its decimals."""
+    row = read_row(rank_rows(result).card, MetricKey("all", "", MEAN_WAIT))
+    today, changed = np.nan_to_num([row.levels[left], row.levels[right]]).tolist()
+    return {"today_wait_min": today, "changed_wait_min": changed, "decimals": int(row.decimals)}
 
 
 def count_initial_customers(lesson: Lesson) -> int:

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import re
-from itertools import product
+from itertools import pairwise, product
 from math import inf
+from statistics import fmean
 
 import pytest
 from tests.support.pages.small_lesson import small_lesson
 
+from journeysim import animate, run
 from journeysim.language import use_language
 from journeysim.scenario.scenario_loader import load_scenario, what_if
 from journeysim.teach import LessonPage, simulate_lesson
-from journeysim.teach.generated_lessons import generate_lessons
+from journeysim.teach.generated_lessons import generate_lessons, write_day_screens
 from journeysim.teach.guesses import list_counts_to_guess
+from journeysim.teach.lesson_numbers import SEEDS
 from journeysim.teach.option_changes import describe_option
 
 CARDS = """
@@ -66,6 +69,7 @@ def test_there_are_always_four_possible_counts_with_the_answer_in_any_position(m
         counts = list_counts_to_guess(before, now, maximum)
         assert len(set(counts)) == 4
         assert 0 <= counts[0] < counts[-1] <= maximum
+        assert all(high - low >= 3 for low, high in pairwise(counts))
         positions.add(counts.index(now))
     assert positions == {0, 1, 2, 3}
 
@@ -87,13 +91,29 @@ def test_generated_lesson_asks_for_a_count_and_gives_the_wait(tellers, verb):
     options = {"Today": {}, "Other": {"staff.tellers.count": tellers}}
     (lesson,) = generate_lessons(what_if(small_lesson().today.journey, options))
     shown, results = build_data([lesson]), simulate_lesson(lesson)
-    before, now = results.shown.today["gave_up"], results.shown.changed["gave_up"]
+    pile = shown["show"]["pile"]
+    before, now = results.shown.today[pile], results.shown.changed[pile]
     assert read_numbers(shown["ask"]) == [before]
     assert read_numbers(shown["reveal"])[:2] == [now, before]
     assert_nearest_is_ticked(shown)
-    for key, sides in (("reveal", results.shown), ("typical", results.typical)):
-        old, new = sides.today["wait_mean_min"], sides.changed["wait_mean_min"]
-        assert shown[key].endswith(f"The mean wait {verb} from {old:.1f} min to {new:.1f} min.")
+    days = [results.by_seed[seed][0] for seed in SEEDS]
+    old, new = (fmean(getattr(day, side)["wait_mean_min"] for day in days) for side in ("today", "changed"))
+    assert shown["reveal"].endswith(f"the mean wait {verb} from {old:.1f} min to {new:.1f} min.")
+    assert "wait" not in shown["typical"]
+
+
+def test_the_day_replayed_follows_the_wait_that_the_lesson_states():
+    options = {"Today": {}, "Other": {"staff.tellers.count": 1}}
+    (lesson,) = generate_lessons(what_if(small_lesson().today.journey, options))
+    short, long = (simulate_lesson(write_day_screens(lesson, wait, wait)).shown for wait in (0, 60))
+    assert short.changed["wait_mean_min"] < long.changed["wait_mean_min"]
+
+
+@pytest.mark.slow
+def test_queue_times_opens_with_the_longest_wait_and_the_count_that_it_moves_most():
+    lessons = generate_lessons(load_scenario("queue-times"))
+    assert [each.name for each in lessons] == ["20 minutes", "10 minutes", "5 minutes"]
+    assert (lessons[0].today.name, lessons[0].file.show.pile) == ("2 minutes", "unhappy")
 
 
 @pytest.mark.slow
@@ -146,3 +166,11 @@ def test_change_has_its_old_value_beside_the_new(tmp_path, change, english, chin
     assert describe_option(scenario, scenario.options[1]) == english
     with use_language("zh"):
         assert describe_option(scenario, scenario.options[1]) == chinese
+
+
+@pytest.mark.slow
+def test_the_animation_of_a_sweep_of_waits_shows_the_longest():
+    journey = load_scenario("queue-times").baseline_option.journey
+    waits = {f"Wait {n}": {"queues.counter.extra_wait": f"{n} min", "compare_only": True} for n in (5, 20)}
+    result = run(what_if(journey, {"Today": {}, **waits}, days=1), replications=2, jobs=1, progress=None)
+    assert '"title":"Wait 20"' in animate(result).html

@@ -51,7 +51,7 @@ def read_town(animation):
 
 def is_still_shown(page):
     style = "(node) => getComputedStyle(node).opacity === '1' && node.checkVisibility()"
-    still, film = (page.locator(f"#town {name}").evaluate(style) for name in ("img", "canvas"))
+    still, film = (page.locator(f"#town .first {name}").evaluate(style) for name in ("img", "canvas"))
     assert still != film
     return still
 
@@ -61,6 +61,23 @@ def test_the_town_has_the_option_the_gain_and_the_doubt_of_the_year(taught):
     assert town["title"].startswith(f"Faster: {year['gains'][-1]} more customer")
     assert ("may be chance" in town["title"]) is ("no clear difference" in year["text"]) is True
     assert "bad stories heard" in town["description"]
+
+
+def test_the_lesson_states_the_mean_wait_of_its_town_and_chain(taught):
+    lesson = taught[1]
+    waits = " → ".join(re.findall(r"([\d.]+) min", lesson["reveal"]))
+    assert waits in lesson["town"]["description"]
+    assert waits in lesson["chain"]["alt"]
+
+
+def test_a_phone_stacks_the_towns_and_the_halves_of_the_chain(taught, opened):
+    page = opened((taught[0] / "lesson.html").as_uri(), 390, 844, reduced_motion="reduce")
+    for screen, parts in (("town", ("#town .first", "#town .second")), ("chain", ("#chain", "#chain-rest"))):
+        go_to(page, screen)
+        wait_for_frames(page)
+        upper, lower = (page.locator(part).bounding_box() for part in parts)
+        assert upper["x"] == lower["x"] < 390 - lower["width"] < 100
+        assert lower["y"] == pytest.approx(upper["y"] + upper["height"], abs=1)
 
 
 def test_the_year_doubts_a_gain_that_the_answer_doubts():
@@ -129,7 +146,7 @@ def test_the_animation_goes_on_to_the_film_and_paints_it_exactly(taught, animati
     page.wait_for_function(f"{PAINTED} > 2")
     page.keyboard.press(" ")
     wait_for_frames(page)
-    count, picture = page.evaluate(f"[{PAINTED}, journeysim.townPlayer.canvas.toDataURL()]")
+    count, picture = page.evaluate(f"[{PAINTED}, journeysim.townPlayer.canvases[0].toDataURL()]")
     film = Image.open(io.BytesIO(base64.b64decode(taught[1]["town"]["film"])))
     film.seek(count - 1)
     painted = Image.open(io.BytesIO(base64.b64decode(picture.partition(",")[2])))

@@ -34,11 +34,19 @@ class TownPlayer {
     Object.assign(this, { root, town });
     this.frames = splitGif(Uint8Array.from(atob(town.film), (letter) => letter.charCodeAt(0)));
     this.seconds = this.frames.at(-1).start;
-    this.canvas = Object.assign(createElement("canvas"), { ariaHidden: "true" });
-    const picture = createElement("div", "picture");
-    picture.append(Object.assign(createElement("img"), { src: town.still, alt: town.title }), this.canvas);
+    // A phone shows three cuts of the picture, and any other screen only the first, whole.
+    const pictures = ["first", "second", "legend"].map((cut, at) => {
+      const picture = createElement("div", "picture");
+      picture.classList.add(cut);
+      picture.append(
+        Object.assign(createElement("img"), { src: town.still, alt: at ? "" : town.title }),
+        Object.assign(createElement("canvas"), { ariaHidden: "true" }),
+      );
+      return picture;
+    });
+    this.canvases = pictures.map((picture) => picture.lastChild);
     root.classList.toggle("captioned", town.lacks_font);
-    root.replaceChildren(picture, createElement("p", "", town.description));
+    root.replaceChildren(...pictures, createElement("p", "", town.description));
   }
 
   // Show the film after a share of its length, from 0 to 1. With reduced motion there is only the still.
@@ -47,7 +55,8 @@ class TownPlayer {
     this.root.classList.toggle("moving", isMoving);
     if (this.#isPainting) return;
     if (isMoving) this.#paintUntil(share * this.seconds);
-    else this.painted = this.canvas.width = 0; // so that a replay does not begin with a glimpse of the end
+    // Clear the film, so that a replay does not begin with a glimpse of the end.
+    else for (const canvas of this.canvases) this.painted = canvas.width = 0;
   }
 
   async #paintUntil(seconds) {
@@ -55,11 +64,11 @@ class TownPlayer {
     const from = count < this.painted ? 0 : this.painted;
     this.#isPainting = true;
     const images = await Promise.all(this.frames.slice(from, count).map(({ file }) => createImageBitmap(file)));
-    if (!from) Object.assign(this.canvas, { width: images[0].width, height: images[0].height });
-    for (const image of images) {
-      this.canvas.getContext("2d").drawImage(image, 0, 0);
-      image.close();
+    for (const canvas of this.canvases) {
+      if (!from) Object.assign(canvas, { width: images[0].width, height: images[0].height });
+      for (const image of images) canvas.getContext("2d").drawImage(image, 0, 0);
     }
+    for (const image of images) image.close();
     [this.painted, this.#isPainting] = [count, false];
   }
 }

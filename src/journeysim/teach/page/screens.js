@@ -185,7 +185,13 @@ const SCREENS = {
     isWide: true,
     headline: () => lesson.chain.title,
     footnote: () => lesson.chain.footer,
-    begin: () => Object.assign($("#chain"), { src: lesson.chain.picture, alt: lesson.chain.alt }),
+    begin: () => {
+      $("#chain").alt = lesson.chain.alt;
+      [$("#chain"), $("#chain-rest")].forEach((image, half) => {
+        image.src = lesson.chain.picture;
+        image.style.setProperty("--half", lesson.chain.halves[half]);
+      });
+    },
   },
   later: {
     headline: () => translate("Ask them again in a week: that is what makes people remember."),
