@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from tests.support.shortcuts import shorten_settling
 
 import journeysim
 from journeysim.answer.records.lookup import find_record_tables
+from journeysim.report.figures.by_wait import _state_finding
 from journeysim.running.execution import Execution
 from journeysim.running.reuse import Reuse
 from journeysim.scenario.measures import CURVE_QUESTIONS
@@ -49,9 +52,15 @@ def test_leaving_rises_with_the_wait():
     figure = run.plot("by_wait")
     title, note = (" ".join(text.split()) for text in (figure.get_suptitle(), figure.get_supxlabel()))
     assert f"chance of leaving rises from {leaving['under 2 min']:.1%} to" in title
+    assert title.endswith("after one such visit")
+    assert figure.axes[2].get_title("left").endswith("after one such visit")
     assert "the model's assumptions" in note
     assert len(figure.axes) == 3
     assert f"{100 * leaving['gave up']:.1f}" in [text.get_text() for text in figure.axes[2].texts]
+
+    satisfaction, _stories, table = find_record_tables(run, CURVE_QUESTIONS)
+    few_bands = replace(table, groups=table.groups[:3])
+    assert _state_finding([satisfaction, few_bands]) == _state_finding([satisfaction])
 
 
 def test_leaving_is_flat_if_neither_waiting_nor_staff_cause_churn():

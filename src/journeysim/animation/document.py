@@ -25,6 +25,7 @@ from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
 from journeysim.answer.decision.decide import decide
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
@@ -119,7 +120,8 @@ def animate(
     baseline = run.scenario.baseline
     if option is None:
         others = [name for name in run if name != baseline]
-        subject = decide(run).subject
+        curve = get_scorecard(run).curve
+        subject = curve[0].name if curve else decide(run).subject
         option = subject if subject in others else next(iter(others), None)
     run, compared = choose_drawn_run(run), None if option == baseline else option
     with use_language(run.scenario.spoken(language)):
@@ -176,7 +178,9 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
         "context": " · ".join(filter(None, [content.context, content.money])),
         "headline": _("On average, {finding}").format(finding=content.headline),
         "shown": shown,
-        "note": join_sentences([shown, *_describe_basis(sample), *describe_replay(run)]),
+        "note": join_sentences(
+            [shown, *_describe_basis(sample), *content.explain_times(), *describe_replay(run)]
+        ),
         "is_long": sample.is_long,
         # the clock at time 0; the seconds shown, recorded and needed to play
         "start": origin.isoformat(),

@@ -9,6 +9,7 @@ from tests.support.printed import format_run_tables
 
 from journeysim import load_journey, run
 from journeysim.report.drawing import build_drawing_content, build_slide
+from journeysim.report.drawing.formats import format_score
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.slide import lay_out_slide
 
@@ -71,6 +72,42 @@ def test_the_table_names_the_worst_point_of_the_slide_and_not_the_lowest_score(b
     assert content.figures.worst == ("queue", "counter")
     assert f"Worst point: {content.worst_point}." in format_run_tables(branch)
     assert "The curve is lower at the queue for “Advice”, but far fewer are upset there." in content.notes
+
+
+def test_both_drawings_label_the_worst_point_with_the_score_of_the_curve(branch):
+    content = build_slide(branch)
+    score = format_score(content.columns[content.worst].curve.scores[0])
+    blueprint = lay_out_drawing(build_drawing_content(branch.scenario.baseline_option.journey, branch))
+    assert f"worst point: mean score {score}" in list_texts(blueprint)
+    assert f"Worst point: mean score {score}," in " ".join(list_texts(lay_out_slide(content)))
+    assert "The curve is lower at the queue for “Advice”" in " ".join(list_texts(blueprint))
+    assert content.worst_point.endswith(score)
+
+
+def test_a_part_that_outlasts_the_whole_journey_says_whom_it_covers(branch):
+    content = build_slide(branch)
+    *parts, whole = (cell.duration_min.value for cell in content.bands[0].cells)
+    assert max(parts) > whole
+    assert "Each time covers" in " ".join(list_texts(lay_out_slide(content, with_heading=False)))
+
+
+@pytest.mark.slow
+def test_a_wait_of_several_parts_has_one_share_of_dissatisfied_customers():
+    check = {"lane": "back", "without_customer": True, "service_time": "12-48 h"}
+    points = {
+        "apply": {"next": {"to": "check", "acceptable_wait": "1-4 days"}},
+        "check": check | {"next": {"to": "sign", "after": "1-2 days"}},
+        "sign": {"served_by": "advisers", "service_time": "5 min", "outcome": "signed"},
+    }
+    journey = {"journey": "Loan", "arrivals": "15 per day", "staff": {"advisers": 1}, "touchpoints": points}
+    done = run(journey | {"outcomes": {"signed": {"kind": "success"}}}, days=30, replications=1, jobs=1)
+    slide, animated = (build_slide(done, with_queues=each) for each in (False, True))
+    share = slide.bands[0].cells[slide.worst].dissatisfied.value
+    tally = slide.figures.tallies[0]
+    assert share > tally.count_dissatisfied(slide.figures.worst) + 0.02
+    assert f" {100 * share:.0f} in 100 dissatisfied" in " ".join(list_texts(lay_out_slide(slide)))
+    assert tally.count_dissatisfied(("queue", "sign")) > 0
+    assert animated.bands[0].cells[animated.worst].dissatisfied.value == share
 
 
 def test_a_named_delay_has_its_own_column_in_the_stage_where_it_begins():

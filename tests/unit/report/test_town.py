@@ -16,10 +16,11 @@ import journeysim
 from journeysim.answer.estimates.gain_sources import KEPT, WON, CustomerGain, split_customers
 from journeysim.answer.traces import replay_options
 from journeysim.errors import InputError
+from journeysim.report.figures.board import open_board
 from journeysim.report.town import story
 from journeysim.report.town.film import film_town
 from journeysim.report.town.layout import Layout, find_times
-from journeysim.report.town.picture import plot_town
+from journeysim.report.town.picture import Painter, plot_town
 from journeysim.report.town.story import JOIN, LEAVE, check_town, choose_replication, read_town
 from journeysim.report.town.wording import describe_cause, describe_town, write_title
 from journeysim.scenario.scenario_loader import load_scenario
@@ -101,6 +102,21 @@ def test_news_in_both_towns_colours_the_houses(town):
     start, _, after_news = town.sides[0].opinions.mean(axis=1)
     assert after_news < start
     assert Layout(town).average_opinions(0, 2).mean() == pytest.approx(after_news - start, rel=0.05)
+
+
+def test_without_news_the_houses_are_compared_with_the_baseline_at_the_same_time(town, monkeypatch):
+    def read_key():
+        with open_board(None) as (_figure, board):
+            Painter(town, board).paint_stage()
+            return " ".join(each.get_text() for each in board.axes.texts)
+
+    assert "did at the start" in read_key()
+    monkeypatch.setattr(story.Town, "has_baseline_news", False)
+    assert "usually do" in read_key()
+    layout = Layout(town)
+    for now in (0, 1.5, 2):
+        assert layout.average_opinions(0, now)[layout.house].mean() == pytest.approx(0, abs=1e-6)
+    assert layout.average_opinions(1, 2)[layout.house].mean() < 0
 
 
 def test_sign_shows_the_peak(town):

@@ -61,9 +61,7 @@ def _state_finding(tables: list[RecordTable]) -> str:
     """Return what the curve shows, as far as chance cannot explain it."""
     satisfaction, *others = tables
     bands, leaving = _list_drawn_bands(satisfaction), others[-1] if others else None
-    # A title with leaving says more than one about the very longest waits, which are too few for it.
-    shared = [key for key in bands if leaving and _is_drawn(leaving, key)]
-    *shorter, last = (shared if len(shared) > 1 else bands) or [""]
+    *shorter, last = bands or [""]
     # In a journey of days, the quickest cases are often refusals, so the fall begins at the best band.
     starts = shorter if satisfaction.reading.dimension == "days" else shorter[:1]
     first = max(starts, key=lambda key: round(_get_value(satisfaction, key)), default=last)
@@ -83,9 +81,14 @@ def _state_finding(tables: list[RecordTable]) -> str:
     short, long = map(satisfaction.name_group, (first, last))
     title = fill(template, satisfaction, short=short, long=long)
     if leaving and _differs(leaving, first, last):
-        template = _("{finding}. The chance of leaving rises from {before} to {after}")
-        return fill(template, leaving, finding=title)
+        template = _("{finding}. The chance of leaving rises from {before} to {after} {when}")
+        return fill(template, leaving, finding=title, when=_name_occasion(leaving))
     return title
+
+
+def _name_occasion(leaving: RecordTable) -> str:
+    """Say what the chance of leaving follows, because the same wait at every visit does far more harm."""
+    return _("after one such case") if leaving.reading.dimension == "days" else _("after one such visit")
 
 
 def _find_tables(run: Run) -> list[RecordTable]:
@@ -145,8 +148,15 @@ def _draw_panel(axes: Axes, table: RecordTable, fullest: RecordTable) -> None:
     top = 100 if table.reading.measure == "satisfaction" else max(tops, default=0) or 1
     axes.set(xlim=(0, end), ylim=(0, 1.12 * top), yticks=[], xlabel=_(_AXIS_LABELS[bands.unit]))
     axes.spines["left"].set_visible(False)
-    title = capitalise(table.label) + " (%)" * table.figure.is_share
-    axes.set_title(wrap_label(title, 32), color=colour, fontweight="bold")
+    axes.set_title(_name_panel(table), color=colour, fontweight="bold")
+
+
+def _name_panel(table: RecordTable) -> str:
+    if table.reading.measure == "bad stories told":
+        is_by_case = table.meaning.is_by_case
+        return _("Bad stories told per 100 cases") if is_by_case else _("Bad stories told per 100 visits")
+    title = wrap_label(capitalise(table.label) + " (%)" * table.figure.is_share, 32)
+    return f"{title}\n{_name_occasion(table)}" if table.reading.measure == "leaving" else title
 
 
 def _draw_point(axes: Axes, table: RecordTable, group: str, place: float, colour: str) -> float:

@@ -73,6 +73,12 @@ class Town:
         return len(self.sides[0].joiners)
 
     @property
+    def has_baseline_news(self) -> bool:
+        """Whether the baseline has news events, which a comparison with the baseline would hide."""
+        market = self.ranking.card.run.scenario.baseline_option.market
+        return bool(market and market.events)
+
+    @property
     def gaps(self) -> IntArray:
         """The option's flows less the baseline's."""
         return self.sides[1].flows - self.sides[0].flows
