@@ -122,7 +122,7 @@ def test_recommendation_names_the_change_of_a_vague_option():
             "tellers raised from 3 to 4 between 12:00 and 14:00",
             "12:00 至 14:00",
         ),
-        ("{09:00: 2, 10:00: 3}", "tellers cut from 3 to 2 between 09:00 and 10:00", "由 3 减到 2"),
+        ("{09:00: 2, 10:00: 3}", "tellers cut from 3 to 2 between 09:00 and 10:00", "由 3 减至 2"),
         (
             "{09:00: 4, 10:00: 3, 12:00: 4, 13:00: 3}",
             "tellers raised from 3 to 4 at certain times",

@@ -65,7 +65,10 @@ def test_parts_add_up_as_measured_and_are_rounded_without_scaling():
     assert sum(run["Plan"][part] for part in NPV_PARTS) == pytest.approx(get_npv(run))
     shown = {row["metric"]: [cell["value"] for cell in row["cells"]] for row in run.recommendation["rows"]}
     for part in NPV_PARTS:
-        assert shown.get(part, [0, 0])[1] == round(run["Plan"][part], -3)
+        below = run["Plan"][part] // 1000 * 1000
+        assert shown.get(part, [0, 0])[1] in (below, below + 1000 * (run["Plan"][part] > below))
+    parts = [values[1] for metric, values in shown.items() if metric.startswith("npv_from")]
+    assert sum(parts) == shown["worth_3_years"][1]
     assert shown["customers_kept"][1] + shown["customers_won"][1] == np.diff(shown["customers_end"])
     assert 0 < run["Plan"]["retained_by_word_of_mouth"] < shown["customers_kept"][1] / 2
     assert "fewer customers give up" in read_verdict(run)

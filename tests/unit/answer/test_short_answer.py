@@ -131,7 +131,7 @@ def test_chain_picture_quotes_the_answer(has_axes):
     gains = [table[f"{part} (word of mouth's part)"][1].split()[0] for part in ("kept", "won")]
     assert {*gains, table["3-year NPV, GBP"][1]} <= {text.rstrip("?") for text in texts}
     assert {"They wait less", "Less bad talk", "More customers stay", "of the original customers"} <= {*texts}
-    assert sum(bool(re.fullmatch(r"[-+−\d,.]*\d%?\??", text)) for text in texts) == 11
+    assert sum(bool(re.fullmatch(r"[-+−\d,.]*\d%?\??", text)) for text in texts) == 15
 
 
 @pytest.mark.usefixtures("once_without_long_horizon")

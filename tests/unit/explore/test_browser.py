@@ -152,6 +152,8 @@ def test_page_shows_the_final_figures_and_copies_a_scenario_that_gives_them(
     assert read_row(done.stdout, "served within")[1] == f"{result.what_if.branch.service_level:.0%}"
     before, after = map(int, read_row(done.stdout, "customers after"))
     assert before - after == int(fewer)
+    usual, now = map(int, re.findall(r"(\d+)\s*original customers leave", page.inner_text("body")))
+    assert result.judgement.figures["en"]["customers_kept"][1] == f"−{now - usual}"
 
 
 def test_scenario_is_shown_if_the_clipboard_is_unavailable(open_page, server, explorer):
@@ -302,7 +304,7 @@ def test_waits_are_shown_in_minutes_at_their_steps(open_page, server, explorer):
     minutes = [float(re.search(r"([\d.]+) min", text)[1]) for text in texts]
     assert minutes == pytest.approx([counter.wait_mean_min, counter.wait_p90_min], abs=0.5)
     page.keyboard.press("l")
-    assert page.locator("h1").inner_text().startswith("如果 tellers 由 2 减到 1")
+    assert page.locator("h1").inner_text().startswith("如果 tellers 数量由 2 减至 1")
 
 
 def test_hidden_staff_change_is_not_mistaken_for_the_visible_one(open_page, server):
@@ -376,7 +378,7 @@ def test_page_uses_the_words_and_outcomes_of_the_map(open_page, long_server):
     page = open_page(long_server.address)
     english = page.locator("body").inner_text()
     assert english.startswith("</script><b>The Northern")
-    assert "patients, including newcomers, leave in a year" in english
+    assert "of the original patients leave in a year" in english
     assert "customers" not in english
     assert re.search(r"\d successes a day", english)
     page.get_by_role("button", name="中文").click()

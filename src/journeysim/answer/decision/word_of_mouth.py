@@ -10,6 +10,7 @@ import numpy as np
 from journeysim.answer.decision.links import MEAN_WAIT, get_hazard_ratio
 from journeysim.answer.decision.records import Finding, Share
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV
+from journeysim.answer.estimates.gain_sources import round_npv
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import GainDistribution, Spread
@@ -53,8 +54,10 @@ def find_word_of_mouth(card: Scorecard, option: OptionResult) -> Iterator[Findin
     if npv is not None and card.uses_npv and any(npv.heard):
         is_decisive = bool(card.get_gain_distribution(option).pays_off) and npv.own.mean <= 0
         if is_decisive or (is_clear and customers is not None and round(customers.heard.mean)):
-            whole = card.get_gain_distribution(option).spread
-            yield Finding.of("npv_parts", **npv._asdict(), whole=whole, largest=card.largest_npv)
+            whole, step = card.get_gain_distribution(option).spread, round_npv(card, option).step
+            yield Finding.of(
+                "npv_parts", **npv._asdict(), whole=whole, largest=card.largest_npv, rounding=step
+            )
     if is_decisive:
         yield Finding.of("pays_by_word_of_mouth")
     elif customers is not None and is_clear and round(customers.own.mean) * change.gain <= 0:

@@ -7,5 +7,6 @@
   and volumes), ``effects`` (which differences count) and ``uncertainty`` (the distribution of the NPV).
 - ``workloads``, ``backlogs`` and ``backlog_peaks``: the staff's time, and the files that wait for it.
 - ``lost_work``: that time without the work of customers whom an option loses.
+- ``rounded_sums``: totals and their parts, rounded so that they add up.
 - ``break_even``: the effect that an option's programmes need in order to pay off.
 """

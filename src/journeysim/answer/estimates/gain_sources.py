@@ -9,8 +9,10 @@ import numpy as np
 
 from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CUSTOMERS, NPV
 from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.rounded_sums import RoundedSum, round_sum
 from journeysim.answer.estimates.rows import read_row
 from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.uncertainty import GainDistribution
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.projection.metrics import NPV_PARTS
 from journeysim.market.retention.programmes import is_active
@@ -71,14 +73,21 @@ def find_main_sources(card: Scorecard, option: OptionResult) -> dict[str, float]
 
 
 def split_npv(card: Scorecard, option: OptionResult) -> dict[str, float]:
-    """Return the parts of an NPV that are not 0, each rounded to the same step."""
-    if not (parts := _list_sources(card, option)):
+    """Return the exact parts of an NPV. The baseline and a run of an earlier version have none."""
+    if option is card.baseline or not (parts := _list_sources(card, option)):
         return {}
-    parts[FROM_COSTS] = _get_gain(card, option, NPV) - sum(parts.values())
-    spread = card.get_gain_distribution(option).spread
-    largest = max(1.0, *map(abs, parts.values()))
-    step = 10 ** min(-spread.choose_digits(spread.mean), max(math.floor(math.log10(largest)) - 1, 0))
-    return {name: count * step for name, amount in parts.items() if (count := round(amount / step))}
+    return parts | {FROM_COSTS: _get_gain(card, option, NPV) - sum(parts.values())}
+
+
+def round_npv(card: Scorecard, option: OptionResult, reference: OptionResult | None = None) -> RoundedSum:
+    """Return an NPV and its parts as every output shows them, against the baseline or another option."""
+    parts = split_npv(card, option)
+    if reference is None:
+        return round_sum(card.get_gain_distribution(option, NPV).spread, parts)
+    for name, amount in split_npv(card, reference).items():
+        parts[name] = parts.get(name, 0.0) - amount
+    gains = (card.sample(option, NPV) - card.sample(reference, NPV)).values
+    return round_sum(GainDistribution(gains, sampling=card.run.scenario.parameter_sampling).spread, parts)
 
 
 def find_turning_year(card: Scorecard, option: OptionResult, *, is_clear: bool = True) -> int | None:

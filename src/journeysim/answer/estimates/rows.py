@@ -27,6 +27,7 @@ from journeysim.answer.estimates.comparison import (
 from journeysim.answer.estimates.effects import MEAN_WAIT, P90_WAIT
 from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_differences
+from journeysim.answer.estimates.rounded_sums import round_customers
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
@@ -242,9 +243,8 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
 def _complete_levels(card: Scorecard, key: MetricKey, levels: dict[str, float]) -> dict[str, float]:
     """Return the levels with 0 for what only some options have, such as a backlog."""
     if key.metric == CUSTOMERS:
-        # The two levels must differ by the gain that every other output gives.
         usual = levels[card.baseline.name]
-        return {name: round(usual, 0) + round(level - usual, 0) for name, level in levels.items()}
+        return {name: round_customers(level, usual) for name, level in levels.items()}
     is_counted = FIGURES[key.metric].unit == "count" or key.metric in _ZERO_IF_ABSENT
     if is_counted and not all(map(math.isnan, levels.values())):
         return {name: 0.0 if math.isnan(level) else level for name, level in levels.items()}

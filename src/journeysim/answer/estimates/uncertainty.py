@@ -155,6 +155,16 @@ class Spread(NamedTuple):
             return self
         return Spread(*(round(figure, self.choose_digits(figure)) for figure in self))
 
+    def round_to_step(self, step: int, mean: float | None = None) -> Spread:
+        """Return `round_to_precision` with the mean at a multiple of ``step``, by default the nearest."""
+        mean = round(self.mean / step, 0) * step if mean is None else mean
+        middle, low, high = self.round_to_precision()
+        if low == high == middle:
+            return Spread(mean, mean, mean)
+        if self.low <= self.mean <= self.high:  # rounding must not push the mean out of its range
+            low, high = min(low, mean), max(high, mean)
+        return Spread(mean, low, high)
+
     def choose_digits(self, figure: float) -> int:
         """Return the second argument of `round` with which `round_to_precision` rounds one of the figures."""
         largest = max(map(abs, self))

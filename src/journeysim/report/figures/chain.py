@@ -1,7 +1,4 @@
-"""The chain picture: a wait branches into three paths, each of which ends in its part of the NPV.
-
-The parts are bars without amounts. Their rounding is finer than the NPV's, so the amounts would not add up.
-"""
+"""The chain picture: a wait branches into three paths, each of which ends in its part of the NPV."""
 
 from __future__ import annotations
 
@@ -40,6 +37,7 @@ from journeysim.report.sheet import encode_svg
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES
 
 _FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.9, 0.4, 0.54, 0.9
+_AMOUNT_WIDTH = 1.4
 _UNTITLED_SPAN = (KEY - 0.15, LEGEND + 0.3)
 
 
@@ -151,7 +149,7 @@ def _draw_paths(board: Board, content: ChainContent, columns: _Columns) -> None:
     for at, (part, (text, tone)) in enumerate(banners.items()):
         y = top - _LINE_HEIGHT * (at + 0.5)
         board.draw_banner(columns.driver, columns.part, y, text, tone)
-        _draw_part(board, content, part, _("over three years") * (part == FROM_COSTS), columns, y)
+        _draw_part(board, content, part, _("from 3-year costs") * (part == FROM_COSTS), columns, y)
 
 
 def _draw_driver(board: Board, content: ChainContent, row: AnswerRow, columns: _Columns, y: float) -> None:
@@ -181,7 +179,7 @@ def _draw_effect(board: Board, content: ChainContent, path: Path, columns: _Colu
 def _draw_part(
     board: Board, content: ChainContent, part: str, label: str, columns: _Columns, y: float
 ) -> None:
-    """Draw a part of the NPV as a bar with its sign, on the scale that gains and costs share."""
+    """Draw a part of the NPV as a bar with its amount, on the scale that gains and costs share."""
     if content.npv is None:
         return
     left, right = columns.part + 0.1, columns.total - _FORK
@@ -190,23 +188,14 @@ def _draw_part(
         return
     largest = max(abs(each.value) for each in content.parts.values())
     cell = content.parts.get(part, Cell(value=0.0))
-    length, tone = (right - left - 0.6) * abs(cell.value) / largest, TONES.get(cell.judgement, NO_TONE)
+    length, tone = (
+        (right - left - _AMOUNT_WIDTH) * abs(cell.value) / largest,
+        TONES.get(cell.judgement, NO_TONE),
+    )
     board.axes.barh(y, -length, 0.36, right, color=tone.colour_on_dark)
-    sign = (
-        format_signed(cell.value)[0] + UNCERTAIN_MARK * (not cell.judgement)
-        if cell.value
-        else _("negligible")
-    )
-    board.write(
-        right - length - 0.08,
-        y,
-        sign,
-        22 if cell.value else 15,
-        1.5,
-        ha="right",
-        color=tone.colour,
-        weight="bold",
-    )
+    text = cell.text + UNCERTAIN_MARK * (not cell.judgement) if cell.value else _("negligible")
+    end, size = right - length - 0.08, 18 if cell.value else 15
+    board.write(end, y, text, size, end - left, ha="right", color=tone.colour, weight="bold")
     if label:
         board.write(right, y - 0.42, label, 14, right - left, ha="right")
 
