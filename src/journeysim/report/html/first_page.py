@@ -157,11 +157,11 @@ def _select_findings(sentences: Iterable[str]) -> tuple[str, ...]:
 
 
 def _tabulate(card: Scorecard, answer: ShortAnswer) -> DataTable:
-    table = answer.tabulate(answer.shown)
+    table, left_out = answer.tabulate_shown()
     notes = [*table.notes]
     if card.uses_npv and answer.shown:
         notes.append(describe_discounting(card))
-    if left_out := len(answer.options) - len(answer.shown):
+    if left_out:
         notes.append(_("More changes on the next pages: {n}.").format(n=left_out))
     return replace(table, notes=(join_sentences(notes),))
 

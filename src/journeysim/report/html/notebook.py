@@ -107,8 +107,8 @@ def _render_run(run: Run) -> str:
     """
     with use_language(run.scenario.spoken()):
         answer = build_short_answer(run, "page")
-        table, lines = answer.tabulate(answer.shown), "\n".join(answer.lines)
-        hidden = len(answer.options) - len(answer.shown)
+        table, hidden = answer.tabulate_shown()
+        lines = "\n".join(answer.lines)
         more = _("Details, and all {n} options").format(n=len(answer.options)) if hidden else _("Details")
         return _render_block(
             _render_title(translate_name(run.scenario.name)),
@@ -140,7 +140,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
         )
     with use_language(comparison.scenario.spoken()):
         answer = comparison._build_short_answer()
-        short = answer.tabulate(answer.shown)
+        short, _hidden = answer.tabulate_shown()
         return _render_block(
             _render_title(translate_name(comparison.name)),
             _render_paragraph(join_sentences(answer.verdict)),
