@@ -24,8 +24,7 @@ from journeysim.animation.people import (
 from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
 from journeysim.animation.staff import iter_staff
-from journeysim.answer.decision.decide import decide
-from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.decision.decide import find_pictured_option
 from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
@@ -120,8 +119,7 @@ def animate(
     baseline = run.scenario.baseline
     if option is None:
         others = [name for name in run if name != baseline]
-        curve = get_scorecard(run).curve
-        subject = curve[0].name if curve else decide(run).subject
+        subject = find_pictured_option(run)
         option = subject if subject in others else next(iter(others), None)
     run, compared = choose_drawn_run(run), None if option == baseline else option
     with use_language(run.scenario.spoken(language)):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 import numpy as np
 
@@ -45,10 +45,24 @@ Points = Mapping[str, Mapping[str, Any]]
 
 def read_points(scenario: Scenario) -> Points:
     """Return the points of a sweep, with their values as they are typed."""
-    return {
+    points = {
         name: {path: to_typed_value(path, value) for path, value in values.items()}
         for name, values in list_sweep_points(scenario).items()
     }
+    return _find_point_without_wait(scenario, points) | points
+
+
+def _find_point_without_wait(scenario: Scenario, points: Points) -> dict[str, dict[str, Any]]:
+    """Return the baseline as the point of 0 minutes, if a sweep adds waits to a map that has none."""
+    paths, queues = list_swept_paths(points), scenario.baseline_option.journey.queues.values()
+    if len(paths) != 1 or not sets_wait(paths[0]) or any(any(each.extra_waits_min) for each in queues):
+        return {}
+    (path,) = paths
+    waits = [each[path] for each in points.values()]
+    adds_waits = all(
+        not is_relative(path, each) and is_duration(each) and parse_duration(each) for each in waits
+    )
+    return {scenario.baseline: {path: "0 min"}} if adds_waits else {}
 
 
 def place_points(points: Points) -> dict[str, float]:
@@ -64,7 +78,7 @@ def label_points(points: Points) -> Language:
     spoken, paths = get_language(), list_swept_paths(points)
     names = {name: name_values(points[name], paths) for name in points if "=" in translate_name(name)}
     if names and isinstance(spoken, MapLanguage):
-        return spoken.with_wording(spoken.wording.with_labels(names))
+        return cast(Language, spoken.with_wording(spoken.wording.with_labels(names)))
     return spoken
 
 

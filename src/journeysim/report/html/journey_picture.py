@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.answer.decision.decide import decide
+from journeysim.answer.decision.decide import find_pictured_option
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, translate_name
@@ -65,7 +65,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
 
 
 def _build_content(run: Run) -> SlideContent | None:
-    subject = decide(run).subject
+    subject = find_pictured_option(run)
     others = {each.name for each in run.scenario.options} - {run.scenario.baseline}
     for compare in dict.fromkeys((subject if subject in others else None, None)):
         try:
