@@ -74,8 +74,7 @@ def fit_churn(
         str | None,
         typer.Option(
             metavar="KIND",
-            help="Whom a cohort's cells count: remaining, lost (in each period), cumulative (lost so far) "
-            "or renewed (share of the period before).",
+            help="Whom cells count: remaining, lost (per period), cumulative (lost so far) or renewed.",
         ),
     ] = None,
     since: Annotated[
