@@ -38,6 +38,12 @@ def test_animation_of_an_option_that_cannot_be_ranked_simulates_no_npv(monkeypat
     steps, runs = data["journey"]["touchpoints"], []
     steps["bench"]["next"] = [{"to": "sign", "after": "2 days", "probability": 0.8}, {"to": "leave"}]
     steps["sign"] = {"service_time": "3 min"}
-    monkeypatch.setattr(journey_lessons, "run_year", lambda scenario, _progress: runs.append(scenario))
-    journey_lessons.build_journey_lessons(load_scenario(data), [], lambda *_: None)
+
+    def stop_before_simulating(scenario, _progress):
+        runs.append(scenario)
+        raise InterruptedError
+
+    monkeypatch.setattr(journey_lessons, "run_year", stop_before_simulating)
+    with pytest.raises(InterruptedError):
+        journey_lessons.build_journey_lessons(load_scenario(data), [], lambda *_: None)
     assert not runs[0]._has_npv
