@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import io
+import re
 import unicodedata
 from bisect import bisect
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -529,6 +530,7 @@ _FORBIDDEN_AT_LINE_START = '、。，．：；？！）」』】》〉”’…,
 _FORBIDDEN_AT_LINE_END = '（「『【《〈“‘([{"'
 _BREAK_AFTER_CHARACTERS = "/=_-"
 """Characters after which a line can break within a word."""
+_NUMBER_WITH_UNIT = re.compile(r"\d ?(s|min|h|days?|秒|分钟?|小时?|天)\W*$")
 _INVISIBLE_CATEGORIES = ("Cc", "Cf", "Co", "Cs")
 """Unicode categories that have no glyph: control, format, private use and surrogate."""
 
@@ -548,10 +550,10 @@ def wrap_lines(
 
 
 def _break_lines(text: str, width: float, measure: Callable[[str], float]) -> list[str]:
-    lines, pieces = [""], [*_split_at_break_points(strip_invisible(text))]
+    lines, pieces = [""], _split_at_break_points(strip_invisible(text))
     if (whole := "".join(pieces).strip()) and measure(whole) <= width:
         return [whole]  # which saves measuring it word by word
-    for piece in pieces:
+    for piece in _attach_units(pieces, width, measure):
         if lines[-1].strip() and measure((lines[-1] + piece).rstrip()) > width:
             lines.append("")
         lines[-1] = (lines[-1] + piece).lstrip()
@@ -559,6 +561,18 @@ def _break_lines(text: str, width: float, measure: Callable[[str], float]) -> li
             length = _count_fitting_characters(lines[-1], width, measure)
             lines[-1:] = lines[-1][:length], lines[-1][length:]
     return [line.rstrip() for line in lines if line.strip()]
+
+
+def _attach_units(pieces: list[str], width: float, measure: Callable[[str], float]) -> list[str]:
+    """Join each unit of time to its number, if they fit on a line together."""
+    joined = pieces[:1]
+    for piece in pieces[1:]:
+        pair = joined[-1] + piece
+        if _NUMBER_WITH_UNIT.search(pair) and measure(pair.rstrip()) <= width:
+            joined[-1] = pair
+        else:
+            joined.append(piece)
+    return joined
 
 
 def strip_invisible(text: str) -> str:

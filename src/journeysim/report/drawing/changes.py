@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from journeysim.errors import InputError
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.report.drawing.formats import (
     ShownValue,
@@ -20,6 +21,7 @@ from journeysim.report.drawing.formats import (
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
+from journeysim.report.drawing.setbacks import describe_setback_changes
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
 from journeysim.utils.tones import Tone
 
@@ -133,8 +135,10 @@ def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Itera
     ]
     if points[0].same_server != points[1].same_server:
         texts.append(_("continues the conversation") if points[0].same_server else _("customers queue again"))
-    if points[0].next != points[1].next:
+    rerouted = [key for key in ROUTE_KEYS if points[0].get_rules(key) != points[1].get_rules(key)]
+    if "next" in rerouted:
         texts += _iter_route_changes(name, now, before)
+    texts += describe_setback_changes(now.planned[name].setbacks, before.planned[name].setbacks, rerouted)
     yield from texts or [_("touchpoint: other settings")]
 
 
@@ -144,7 +148,8 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
     A route changes if its share of the customers or its delay differs.
     """
     routes = [
-        {route.target: route for route in each.routes if route.source == name} for each in (now, before)
+        {route.target: route for route in each.routes if (route.source, route.key) == (name, "next")}
+        for each in (now, before)
     ]
     for target in dict.fromkeys(key for its in routes for key in its):
         shares = [format_share(its[target].share) if target in its else "0%" for its in routes]

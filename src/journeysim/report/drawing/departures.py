@@ -33,7 +33,7 @@ def _round_card(card: TouchpointCard, routes: list[DrawnRoute]) -> tuple[Touchpo
     planned, simulated = card.planned, card.simulated or NO_SIMULATED_RESULTS
     unserved = np.nan_to_num([simulated.gave_up_share, simulated.turned_away_share])
     of_served = [planned.finish_share, planned.drop_out_share]
-    of_served += [share * (1 - card.fail_share) for _name, _kind, share in planned.outcomes]
+    of_served += [share for _name, _kind, share in planned.outcomes]
     of_served += [route.taken_share for route in routes]
     exact = np.concatenate([unserved, np.multiply(of_served, 1 - unserved.sum())])
     # Tables quote those who go unserved, so they are rounded as usual and the others make up the rest.

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from journeysim.journey.schema.guesses import list_guesses
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.language import LANGUAGES, get_translations
 
 GUESS_MARK = "?"
@@ -18,7 +19,9 @@ class Guesses:
     def __init__(self, journey: Journey) -> None:
         self._document = document = journey.document
         # Of a route, only the delay is drawn with a mark.
-        self._listed = {loc[:3] for loc in list_guesses(document) if "next" not in loc or "after" in loc}
+        self._listed = {
+            loc[:3] for loc in list_guesses(document) if set(loc).isdisjoint(ROUTE_KEYS) or "after" in loc
+        }
         words = "|".join(get_translations(language).gettext("guess") for language in LANGUAGES)
         file = document.folder and document.folder / Path(document.file).name
         lines = file.read_text("utf-8", "replace").split("\n") if file and file.is_file() else []

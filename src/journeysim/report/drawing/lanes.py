@@ -34,6 +34,7 @@ from journeysim.report.drawing.rows import (
     TrackLayout,
     lay_out_tracks,
 )
+from journeysim.report.drawing.setbacks import describe_unserved
 from journeysim.report.drawing.shapes import (
     TONE_INKS,
     Align,
@@ -424,6 +425,10 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
         (wrap_to_width(card.title, NAME_FONT, inner, 6), NAME_FONT, TextRole.STRONG),
         (wrap_to_width(card.channel, SMALL_FONT, inner, 2), SMALL_FONT, TextRole.FAINT),
         *((wrap_to_width(tag, SMALL_FONT, inner + PAD, 4), SMALL_FONT, ink) for tag, ink in tags),
+        *(
+            (wrap_to_width(text, SMALL_FONT, inner + PAD), SMALL_FONT, TextRole.FAINT)
+            for text in describe_unserved(planned.setbacks)
+        ),
     ]
 
 

@@ -60,11 +60,13 @@ def _name_columns(content: SlideContent) -> list[Column]:
     """Return the columns with their headings as titles, which are empty where a caption must do."""
     waiting = _("Waiting for “{step}”")
     texts = {"queue": _("Queue for “{step}”"), "delay": waiting, "back": waiting}
-    texts = {"queue": "", "delay": ""} if measure_captions(content) else texts
-    return [
-        each if each.is_named else replace(each, title=texts.get(each.kind, "{step}").format(step=each.title))
-        for each in content.columns
-    ]
+    texts["return"] = _("Returning to “{step}”")
+    texts = {"queue": "", "delay": "", "return": ""} if measure_captions(content) else texts
+
+    def build_title(column: Column) -> str:
+        return texts.get("return" if column.is_return else column.kind, "{step}").format(step=column.title)
+
+    return [each if each.is_named else replace(each, title=build_title(each)) for each in content.columns]
 
 
 def _measure_two_lines(text: str, font: Font) -> float:
@@ -90,8 +92,8 @@ def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[B
     for stage, numbers in _group_stages(content.columns):
         need = min(measure_longest_word(stage, _SMALL_BOLD), 1.2) + 2 * _TIP
         widths[numbers] *= max(1.0, need / widths[numbers].sum())
-    # A longer wait is always wider.
-    minutes = content.longest_min * [each.kind != "end" for each in columns]
+    # A longer wait is always wider, unless only those who come back have it.
+    minutes = content.longest_min * [each.kind != "end" and not each.is_return for each in columns]
     waits = [number for number in minutes.argsort() if columns[number].is_wait]
     widths[waits] = np.maximum.accumulate(widths[waits])
     shares = np.ones(len(columns))

@@ -78,7 +78,7 @@ def classify_cause(cause: str, tally: Tally) -> ExitKey:
     """Return the kind and the label of a cause with which cases end."""
     if cause in tally.successes:
         return "finished", _("finish")
-    kind, label = _BUILT_IN_ENDINGS.get(cause, ("lost", ""))
+    kind, label = _BUILT_IN_ENDINGS.get(cause, ("gave_up" if cause in tally.given_up else "lost", ""))
     return kind, _(label) if label else format_display_name(cause)
 
 
