@@ -15,6 +15,7 @@ from journeysim.examples import SHIPPED_DIR
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.sketch import complete_map
+from journeysim.journey.schema.touchpoints import SETBACK_KEYS
 from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
@@ -24,10 +25,9 @@ from journeysim.scenario.scenario import Option, Scenario
 _BUNDLED_MAPS = SHIPPED_DIR / "journeys"
 _STEPS_OF_COPY = 5
 """The number of shared step names from which a map with another name can count as a copy."""
-_FITTED_KEYS = frozenset({
-    "country", "day_types", "per_hour", "day_factor", "count", "takes", "patience",
-    "if_failed", "if_abandoned", "if_balked", "if_rejected",
-})  # fmt: skip
+_FITTED_KEYS = frozenset(
+    {"country", "day_types", "per_hour", "day_factor", "count", "takes", "patience", *SETBACK_KEYS}
+)
 """Keys that ``fit`` writes as it finds them in the records, whether or not the map needs them."""
 
 

@@ -11,7 +11,7 @@ from journeysim.journey.checks.routes import find_all_targets, list_opening_touc
 from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, find_reachable_nodes
+from journeysim.journey.schema.touchpoints import LEAVE, SETBACK_KEYS, RoutingRule, find_reachable_nodes
 from journeysim.language import gettext_noop, join_names, lazy_format
 
 _Changes = defaultdict[str, dict[str, Any]]
@@ -29,7 +29,7 @@ def note_back_office_visits(journey: Journey) -> list[Problem]:
     delayed = [
         target
         for point in points.values()
-        for rule in point.next
+        for rule in point.rules
         for target, _ in rule.targets
         if rule.after is not None and target in back
     ]
@@ -56,12 +56,13 @@ def note_back_office_visits(journey: Journey) -> list[Problem]:
 
 
 def _list_direct_entries(journey: Journey) -> set[str]:
-    """Return the touchpoints that customers reach other than by a routing rule, which files cannot."""
+    """Return the touchpoints at which customers arrive in person, so that they cannot be work on files."""
     entries = {need.start for need in journey.needs.values()} | {*list_opening_touchpoints(journey)}
     for point in journey.touchpoints.values():
-        entries |= {rule.status_enquiries.to for rule in point.next if rule.status_enquiries}
-        entries |= {target for rule in point.next if rule.keep_server for target, _ in rule.targets}
-        entries |= {*point.list_targets("failed", "unserved")}
+        entries |= {rule.status_enquiries.to for rule in point.rules if rule.status_enquiries}
+        entries |= {target for rule in point.rules if rule.keep_server for target, _ in rule.targets}
+        at_once = (rule for key in SETBACK_KEYS for rule in point.get_rules(key) if rule.after is None)
+        entries |= {target for rule in at_once for target, _ in rule.targets}
     return entries
 
 
@@ -73,13 +74,21 @@ def _convert_to_files(journey: Journey, files: set[str]) -> _Changes:
     if ending:
         changes["outcomes"][_OUTCOME] = {"kind": "success"}
     for name, point in points.items():
-        rules = written = journey.document.data["touchpoints"][name].get("next") or []
+        step = journey.document.data["touchpoints"][name]
+        rules = written = step.get("next") or []
         keys: dict[str, Any] = {}
         if name in files:
             keys = {"without_customer": True} | _separate_queue(journey, name, files, changes)
             rules = [*_adapt_rules(rules)]
+            keys |= {
+                key: [*_adapt_rules(step[key])] for key in SETBACK_KEYS if isinstance(step.get(key), list)
+            }
         if name in ending:
-            rules = rules if any(rule.unconditional for rule in point.next) else [*rules, {"to": LEAVE}]
+            rules = (
+                rules
+                if any(rule.unconditional for rule in point.get_rules("next"))
+                else [*rules, {"to": LEAVE}]
+            )
             rules = [rule | {"outcome": _OUTCOME} if rule["to"] == LEAVE else rule for rule in rules]
         if keys := keys | ({} if rules == written else {"next": rules}):
             changes["touchpoints"][name] = keys

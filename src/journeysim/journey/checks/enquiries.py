@@ -5,7 +5,11 @@ from __future__ import annotations
 import numpy as np
 
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
-from journeysim.journey.checks.routes import RuleShare, build_routing_matrix, iter_rule_shares
+from journeysim.journey.checks.routes import (
+    RuleShare,
+    build_routing_matrix,
+    iter_service_routes,
+)
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
@@ -20,7 +24,7 @@ def add_enquiry_steps(journey: Journey, states: FloatArray) -> FloatArray:
     Assumption: every wait has its mean length, and files do not queue. A backlog causes more enquiries.
     """
     points = journey.touchpoints
-    if not any(rule.status_enquiries for point in points.values() for rule in point.next):
+    if not any(rule.status_enquiries for point in points.values() for rule in point.rules):
         return states
     names, total = list(points), states.copy()
     in_person = np.tile([not point.without_customer for point in points.values()], 2)
@@ -29,12 +33,12 @@ def add_enquiry_steps(journey: Journey, states: FloatArray) -> FloatArray:
         file_days, steps = _estimate_file_days(journey, *kind), np.zeros(len(states))
         for state in np.flatnonzero(states[:, column]).tolist():
             point = points[names[state % len(names)]]
-            for route in iter_rule_shares(point, *kind, failed_before=state >= len(names)):
+            for _key, route in iter_service_routes(point, *kind, failed_before=state >= len(names)):
                 if (enquiries := route.rule.status_enquiries) is not None:
                     weeks = (
                         _compute_delay_days(journey, route, *kind) + file_days.get(route.target, 0.0)
                     ) / 7
-                    waits = states[state, column] * (1 - point.failure_rate) * route.share
+                    waits = states[state, column] * route.share
                     steps[names.index(enquiries.to)] += waits * _count_enquiries(enquiries.per_week, weeks)
         within_visit = build_routing_matrix(journey, *kind) * in_person
         for _ in range(_ROUNDS):
@@ -57,7 +61,7 @@ def _compute_delay_days(journey: Journey, route: RuleShare, segment: str, need: 
 def _estimate_file_days(journey: Journey, segment: str, need: str) -> dict[str, float]:
     """Return the mean days from each piece of work on a file to the end of the customer's wait."""
     files = {name: point for name, point in journey.touchpoints.items() if point.without_customer}
-    routes = {name: list(iter_rule_shares(files[name], segment, need, failed_before=False)) for name in files}
+    routes = {at: list(iter_service_routes(files[at], segment, need, failed_before=False)) for at in files}
     days = dict.fromkeys(files, 0.0)
     for _ in range(_ROUNDS):
         for name, point in files.items():
@@ -65,6 +69,6 @@ def _estimate_file_days(journey: Journey, segment: str, need: str) -> dict[str, 
             days[name] = max([own, *(days[other] for other in point.in_parallel)]) + sum(
                 route.share
                 * (_compute_delay_days(journey, route, segment, need) + days.get(route.target, 0.0))
-                for route in routes[name]
+                for _key, route in routes[name]
             )
     return days

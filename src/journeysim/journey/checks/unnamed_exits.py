@@ -2,7 +2,8 @@
 
 When some cases end and others continue on a later day, the ending could be a completion or a drop-out. Both
 save contacts, so an option that changes the share of such an exit cannot be ranked until the map classifies
-it. This module finds these exits and suggests the YAML that names them.
+it. This module finds these exits and suggests the YAML that names them. Only exits under ``next`` are in
+doubt, because a case that ends with a setback is known to be unserved.
 """
 
 from __future__ import annotations
@@ -106,7 +107,10 @@ def _find_changed_exits(baseline: Journey, option: Journey) -> tuple[tuple[str, 
 
 
 def _build_routing_key(journey: Journey) -> tuple[object, ...]:
-    points = {name: (at.next, at.failure_rate, at.if_failed) for name, at in journey.touchpoints.items()}
+    points = {
+        name: (at.failure_rate, *map(at.get_rules, at.result_shares))
+        for name, at in journey.touchpoints.items()
+    }
     return points, {name: need.start for name, need in journey.needs.items()}, list_named_outcomes(journey)
 
 
@@ -115,11 +119,13 @@ def _without_patience(journey: Journey) -> Journey:
 
     A withdrawal is a named outcome and not a routing share.
     """
+
+    def drop_patience(rules: tuple[RoutingRule, ...]) -> tuple[RoutingRule, ...]:
+        return tuple(rule.model_copy(update={"patience": None}) for rule in rules)
+
     points = {
-        name: point.model_copy(
-            update={"next": tuple(r.model_copy(update={"patience": None}) for r in point.next)}
-        )
-        for name, point in journey.touchpoints.items()
+        name: at.model_copy(update={key: drop_patience(at.get_rules(key)) for key in at.result_shares})
+        for name, at in journey.touchpoints.items()
     }
     return journey.with_sections(touchpoints=points)
 
@@ -339,7 +345,7 @@ def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool
     """
 
     def list_rules(journey: Journey) -> list[object]:
-        loc, rules = ("touchpoints", touchpoint, "next"), journey.touchpoints[touchpoint].next
+        loc, rules = ("touchpoints", touchpoint, "next"), journey.touchpoints[touchpoint].get_rules("next")
         return [(journey.document.where((*loc, n)), rule.name, rule.to) for n, rule in enumerate(rules)]
 
     return touchpoint in baseline.touchpoints and list_rules(option) == list_rules(baseline)

@@ -23,6 +23,7 @@ from journeysim.journey.schema.signs import (
     parse_sign,
     read_adjustment,
 )
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.journey.yaml.document import (
     Loc,
 )
@@ -55,7 +56,8 @@ def apply_adjustment(change: Adjustment, old: Any, default: float | str | None =
 
 def _is_zero_if_unset(loc: Loc) -> bool:
     keys = [key for key in loc if key not in ("mean", "constant", "once_per_visit")]
-    return bool(keys) and (keys[-1] in _ZERO_IF_UNSET or (keys[-1] == "after" and "next" in keys))
+    is_route = any(key in ROUTE_KEYS for key in keys)
+    return bool(keys) and (keys[-1] in _ZERO_IF_UNSET or (keys[-1] == "after" and is_route))
 
 
 def add_to_new_value(path: Sequence[str], value: Any, amount: str) -> Any:

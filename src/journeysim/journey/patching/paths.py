@@ -21,7 +21,7 @@ from journeysim.journey.schema.sketch import (
     DAILY_ARRIVALS,
     HOURLY_ARRIVALS,
 )
-from journeysim.journey.schema.touchpoints import Queue
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS, Queue
 from journeysim.journey.yaml.document import (
     Loc,
     format_loc,
@@ -75,7 +75,7 @@ def resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: boo
 
 def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
     """Return the list index of a routing rule, looked up by its name, ``to`` or ``outcome`` value."""
-    if loc[-1] != "next":
+    if loc[-1] not in ROUTE_KEYS:
         raise PathError(
             lazy_format("the entries of {} have no names", format_loc(loc)),
             part,

@@ -7,6 +7,7 @@ from typing import Any
 
 import yaml
 
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.key_names import PATH_PART
 from journeysim.language import _
@@ -37,11 +38,9 @@ def name_rule(rule: Mapping[str, Any]) -> Any:
 def _locate(data: Any, path: str) -> Loc:
     loc: Loc = ()
     for quoted, plain in PATH_PART.findall(path):
-        names = (
-            [*map(name_rule, get_nested(data, loc) or ())]
-            if loc[::2] == ("touchpoints", "next") and len(loc) == 3
-            else []
-        )
+        is_route = len(loc) == 3 and loc[0] == "touchpoints" and loc[2] in ROUTE_KEYS
+        rules = get_nested(data, loc) if is_route else None
+        names = [*map(name_rule, rules)] if isinstance(rules, list) else []
         loc += (names.index(key) if (key := quoted or plain) in names else key,)
     return loc
 

@@ -46,7 +46,7 @@ from journeysim.journey.yaml.document import (
 )
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.reader import read_leniently
-from journeysim.journey.yaml.scalars import parse_percentage
+from journeysim.journey.yaml.scalars import parse_percentage, strip_thousands
 from journeysim.language import gettext_noop, join_messages, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
@@ -219,8 +219,8 @@ class MapChecker:
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
-            elif LEAVE in also and "next" in loc and name in self.list_names("outcomes"):
-                route = f"next: [{{to: {LEAVE}, outcome: {name}}}]"
+            elif LEAVE in also and loc[0] == "touchpoints" and name in self.list_names("outcomes"):
+                route = f"{loc[2]}: [{{to: {LEAVE}, outcome: {name}}}]"
                 hint = lazy_format("an outcome needs a rule of its own, as in {}", route)
                 if key:
                     hint = lazy_format("{}; give all rules but the last a probability", hint)
@@ -365,6 +365,8 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
     )
     if kind == "model_type" and loc == ("arrivals",) and document.implied:
         hint = lazy_format("for example {}", SHORT_EXAMPLES["arrivals"])
+        if isinstance(value, str) and strip_thousands(value) != value:
+            hint = lazy_format("write {}", strip_thousands(value))
     if kind == "literal_error" and isinstance(value, str):
         words = re.findall(r"'([^']+)'", context["expected"])
         closest_word = find_misspelt_name(value, words)

@@ -18,7 +18,7 @@ ASKS = {"status_enquiries": {"to": "status", "per_week": [1, 2]}}
     [
         (claims(1, {"work": work(HOUR, next=[])}, outcomes={}), "needs a map with outcomes"),
         (claims(1, {"work": work(HOUR, lane="front")}), "add lane: back"),
-        (claims(1, FILES, need={"start": "work"}), "only a rule under next"),
+        (claims(1, FILES, need={"start": "work"}), "only a route from another step"),
         (claims(1, FILES | {"status": contact(queue="files")}, ASKS), "no customers use"),
         (claims(1, FILES, queues={"files": {"capacity": 9}}), "queues.files.capacity"),
         (claims(1, FILES, queues={"files": {"discipline": "shortest_service"}}), "fifo or priority"),
