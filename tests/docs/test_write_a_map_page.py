@@ -51,7 +51,7 @@ def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_further_lines_change_the_results_of_their_example_without_a_warning(name):
     """A line that changes more than it names would draw a warning."""
-    lines = [line for example, line in FURTHER_LINES if example == name]
+    lines = [line for example, line in FURTHER_LINES if example == name and not line.startswith("market.")]
     journey = re.split(r"(?m)^(?:market|options):", SCENARIOS[name])[0]
     options = "".join(f"  line {number}: {{{line}}}\n" for number, line in enumerate(lines))
     scenario = parse_scenario(f"{journey}options:\n  Today: {{}}\n{options}", name, ROOT)
@@ -59,6 +59,14 @@ def test_further_lines_change_the_results_of_their_example_without_a_warning(nam
     metrics = run(scenario, days=14, replications=2, jobs=1, steps=False).metrics
     today, *changed = metrics.partition_by("option", include_key=False)
     assert [line for line, results in zip(lines, changed, strict=True) if results.equals(today)] == []
+
+
+@pytest.mark.parametrize(("name", "line"), [row for row in FURTHER_LINES if row[1].startswith("market.")])
+def test_market_lines_change_the_market_without_a_warning(name, line):
+    usual, changed = (parse_scenario(SCENARIOS[name] + more, name, ROOT) for more in ("", f"set: {{{line}}}"))
+    assert not changed.warnings
+    before, after = usual.baseline_option.market, changed.baseline_option.market
+    assert (after.churn_per_year, *after.segment_share) != (before.churn_per_year, *before.segment_share)
 
 
 def test_further_lines_name_the_examples():

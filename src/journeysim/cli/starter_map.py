@@ -127,7 +127,7 @@ options:                         # each option is compared with the first
       staff.counter.shifts.{extra_shift}: {help}
   One more all day:
     set:
-      staff.counter.count: +1
+{all_day}
 """)
 
 _MARKET_TEMPLATE = gettext_noop("""\
@@ -339,12 +339,8 @@ def _split_into_shifts(span: Span) -> dict[str, Span]:
     return dict(zip((_FULL_DAY,) if number == 1 else names, pairwise([*edges, end]), strict=False))
 
 
-def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None) -> str:
-    """Return the YAML text of a starter map, with comments that explain how to edit it."""
-    hours = "\n".join(
-        f"  {days}: {', '.join(map(format_span, spans))}" for days, spans in branch.hours.items()
-    )
-    shifts = []
+def _render_shifts(branch: StarterBranch, people: int, find_break: Callable[[Span], Span]) -> Iterator[str]:
+    """Yield the entries of shifts that cover the opening hours, given a rule for a shift's break window."""
     for number, (days, spans) in enumerate(branch.hours.items()):
         # If the branch closes at midday, staff work the opening hours and take their break in between.
         by_name = _split_into_shifts(spans[0]) if len(spans) == 1 else {_FULL_DAY: None}
@@ -353,10 +349,25 @@ def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None)
             if span is not None:
                 when += f", hours: {format_span(span)}"
                 if span[1] - span[0] > _BREAK_THRESHOLD_MIN:
-                    when += f", break: 1 h, between: {format_span(_find_midday_span(span))}"
+                    when += f", break: 1 h, between: {format_span(find_break(span))}"
             key = _(name_) if not number else days if len(by_name) == 1 else f"{days} {_(name_)}"
-            shifts.append(f"      {key}: {{people: {branch.counter_staff}, {when}}}")
-    lines = "\n".join(shifts)
+            yield f"{key}: {{people: {people}, {when}}}"
+
+
+def _find_break_outside(busy: Span, shift: Span) -> Span:
+    """Return the hour nearest to the middle of a shift that avoids a busy period, or the later of two."""
+    starts = [start for start in range(*shift, 30) if start + 60 <= busy[0] or start >= busy[1]]
+    best = min(reversed(starts), key=lambda start: abs(start + 30 - sum(shift) / 2))
+    return best, best + 60
+
+
+def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None) -> str:
+    """Return the YAML text of a starter map, with comments that explain how to edit it."""
+    hours = "\n".join(
+        f"  {days}: {', '.join(map(format_span, spans))}" for days, spans in branch.hours.items()
+    )
+    shifts = _render_shifts(branch, branch.counter_staff, _find_midday_span)
+    lines = "\n".join(f"      {shift}" for shift in shifts)
     margin, assumed = ("", "") if customers is None else _render_margin(customers)
     offered_load = (1 - COUNTER_SHARE) * branch.peak_per_hour * ADVICE_MIN / 60
     return _(_MAP_TEMPLATE).format(
@@ -391,7 +402,11 @@ def render_what_if(branch: StarterBranch, market: str) -> str:
     """Return the YAML text of an example scenario that adds one employee at midday or all day."""
     span = branch.extra_shift_span
     help_ = f"{{people: 1, on: {_format_day_list(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
+    # Someone who joined the usual shift would take a break just when the midday helper works.
+    shifts = _render_shifts(branch, 1, lambda shift: _find_break_outside(span, shift))
+    changes = [_("staff.counter.shifts.extra {shift}").format(shift=shift) for shift in shifts]
     return _(_WHAT_IF_TEMPLATE).format(
+        all_day="\n".join(f"      {change}" for change in changes),
         when=format_extra_shift_time(branch),
         market=market,
         extra_shift=_("lunch help") if _is_lunch(span) else _("extra help"),

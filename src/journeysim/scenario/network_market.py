@@ -76,14 +76,21 @@ class MarketNetwork:
         }
 
     def fit_segments(
-        self, maps: list[Journey], problems: list[Problem], warnings: list[Problem]
+        self,
+        maps: list[Journey],
+        customer_shares: Mapping[str, float],
+        problems: list[Problem],
+        warnings: list[Problem],
     ) -> MarketNetwork:
-        """Report the segments of the network to which no branch's map gives a share.
+        """Report the segments of the network that have no share of the customers.
 
         If the scenario does not name their column, the network is returned without it.
         """
         known = dict.fromkeys(
-            name for each in maps for name, segment in each.segments.items() if segment.share
+            name
+            for each in maps
+            for name, segment in each.segments.items()
+            if customer_shares.get(name, segment.share)
         )
         errors = [
             self._build_problem("a node has an unknown segment", name, suggest_name(name, known))

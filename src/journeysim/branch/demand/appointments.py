@@ -171,9 +171,9 @@ def compare_bookings(
     return BookingComparison(in_baseline, in_option, unmet, zeros)
 
 
-def count_appointments(journey: Journey, days: Collection[date]) -> float:
-    """Return the expected number of appointments that customers attend on some dates."""
-    return float(_count_attended_bookings(journey, days, journey, journey.arrivals.appointments).sum())
+def count_appointments(journey: Journey, days: Collection[date]) -> FloatArray:
+    """Return the expected number of appointments that customers attend on some dates, shape (segments,)."""
+    return _count_attended_bookings(journey, days, journey, journey.arrivals.appointments)
 
 
 def _count_attended_bookings(
@@ -217,5 +217,5 @@ def _get_booking_shares(rule: Appointments, journey: Journey) -> FloatArray:
 
 
 def get_segment_shares(journey: Journey) -> FloatArray:
-    """Return each segment's share of the customers, shape (segments,)."""
+    """Return each segment's share of the arrivals, shape (segments,)."""
     return np.array([segment.share or 0.0 for segment in journey.segments.values()])

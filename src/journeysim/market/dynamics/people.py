@@ -9,6 +9,7 @@ import numpy as np
 
 from journeysim.branch.sampling.catchment import Catchment
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, normal_quantile
+from journeysim.journey.checks.endings import compute_endings
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import NOT_GIVEN, find_node_attributes
 from journeysim.market.parameters.behaviour import Behaviour
@@ -94,6 +95,27 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
             nearest_branch[customers] = np.repeat(np.arange(parts.size), apportion(bank_size, parts))
             within += bank_size
     return PopulationLayout(segment, nearest_branch, bank)
+
+
+def count_customers_and_visits(market: Market) -> tuple[IntArray, FloatArray]:
+    """Return our initial customers and their expected visits a year, each of shape (segments,).
+
+    As in a run's ``visits_per_customer``, every contact of a case counts.
+    """
+    branches = market.banks[OURS].branches
+    assumed = apportion(sum(branch.customers for branch in branches), market.segment_share)
+    customers = assumed
+    if find_node_attributes(market) is not None:
+        layout = assign_population(market, RandomStreams(0, 0))
+        customers = np.bincount(layout.segment[layout.bank == OURS], minlength=assumed.size)
+    visits = [
+        branch.count_segment_visits(market.start_date) * compute_endings(branch.journey).segment_contacts
+        for branch in branches
+    ]
+    walk_ins, booked = np.sum(visits, axis=0)
+    # As in a `Catchment`, walk-ins follow the number of customers, whereas appointments can only fall.
+    scale = customers / np.maximum(assumed, 1)
+    return customers, walk_ins * scale + booked * np.minimum(scale, 1)
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
