@@ -11,6 +11,7 @@ from typing import Any
 from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.utils.units import MINUTES_PER_DAY
 
 
@@ -21,10 +22,11 @@ class Delay:
     name: str  # of its slider and its step
     awaited: str  # the touchpoint that follows the delay, or at which the outside work is done
     touchpoint: str  # the touchpoint that defines the delay
-    rule: int | None  # the position in the touchpoint's ``next``; None for outside work
+    rule: int | None  # the position among the rules of ``route``; None for outside work
     duration: Distribution | float  # a float is in minutes
     days: float  # the mean; the longest mean if it differs by segment or need
     in_working_days: bool = False
+    route: str = "next"  # one of `ROUTE_KEYS`
 
 
 def list_delays(journey: Journey) -> list[Delay]:
@@ -43,11 +45,16 @@ def list_delays(journey: Journey) -> list[Delay]:
     for name, point in journey.touchpoints.items():
         if point.without_customer and point.queue is None and (days := count_days(point.service_time)) >= 1:
             delays.append(Delay(f"delay.{name}", name, name, None, point.service_time, days))
-        for position, rule in enumerate(point.next):
-            if rule.after is not None:
-                slider, days = f"delay.{name}.{rule.name or position + 1}", max(count_days(rule.after), 1.0)
+        for key in ROUTE_KEYS:
+            prefix = f"delay.{name}" if key == "next" else f"delay.{name}.{key}"
+            for position, rule in enumerate(point.get_rules(key)):
+                if rule.after is None:
+                    continue
+                slider, days = f"{prefix}.{rule.name or position + 1}", max(count_days(rule.after), 1.0)
                 awaited = max(rule.targets, key=lambda target: target[1])[0]
-                delays.append(Delay(slider, awaited, name, position, rule.after, days, rule.in_working_days))
+                delays.append(
+                    Delay(slider, awaited, name, position, rule.after, days, rule.in_working_days, key)
+                )
     return delays
 
 
@@ -65,16 +72,16 @@ def change_delays(journey: Journey, steps: Mapping[str, int]) -> Iterator[tuple[
         if delay.rule is None:
             yield join_path(*path, "service_time"), _rewrite_delay(delay, written["service_time"], days)
             continue
-        rules = written["next"]
+        rules = written[delay.route]
         after = _rewrite_delay(delay, rules[delay.rule]["after"], days)
         # A path identifies a rule by its name or target. Where that is ambiguous, the whole list is replaced.
-        loaded = journey.touchpoints[delay.touchpoint].next
+        loaded = journey.touchpoints[delay.touchpoint].get_rules(delay.route)
         keys: list[object] = [key for rule in loaded for key in {rule.name, str(rule.to)}]
         if all(rule.name or keys.count(rule.to) == 1 for rule in loaded if rule.after is not None):
             rule = loaded[delay.rule]
-            yield join_path(*path, "next", rule.name or str(rule.to), "after"), after
+            yield join_path(*path, delay.route, rule.name or str(rule.to), "after"), after
         else:
-            changed = whole_lists.setdefault(join_path(*path, "next"), list(rules))
+            changed = whole_lists.setdefault(join_path(*path, delay.route), list(rules))
             changed[delay.rule] = {**rules[delay.rule], "after": after}
     yield from whole_lists.items()
 

@@ -168,7 +168,7 @@ def find_always_staffed(journey: Journey) -> dict[str, bool]:
     close a counter for a break, unless a colleague has to wait for that counter. Back-office work can wait
     and customers can skip a greeting, so such touchpoints only need to meet their target.
     """
-    rules = [rule for point in journey.touchpoints.values() for rule in point.next if rule.keep_server]
+    rules = [rule for point in journey.touchpoints.values() for rule in point.rules if rule.keep_server]
     waited_for = {name for rule in rules for name, _ in rule.targets}
     windows = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
     return {

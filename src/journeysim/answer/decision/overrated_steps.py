@@ -100,7 +100,7 @@ def _find_split_delay(whole: Journey, split: Journey) -> tuple[str, ...]:
         length = _measure_min(whole, delay)
         acceptable = _compute_mean_min(whole, delay.rule.acceptable_wait)
         usual = {end for each in delays if each.origin == delay.origin for end in each.ends}
-        usual |= {name for rule in whole.touchpoints[delay.origin].next for name, _ in rule.targets}
+        usual |= {name for rule in whole.touchpoints[delay.origin].rules for name, _ in rule.targets}
         for parts in _iter_detours(split, delay, usual):
             accepted = max(_compute_mean_min(split, each.rule.acceptable_wait) for each in parts)
             if accepted >= 0.99 * acceptable and all(_measure_min(split, each) < length for each in parts):
@@ -116,7 +116,7 @@ def _iter_detours(journey: Journey, delay: Delay, usual: set[str]) -> Iterator[t
     while pending:
         step, parts = pending.popleft()
         moves = [(end, (*parts, each)) for each in delays if each.origin == step for end in each.ends]
-        moves += [(to, parts) for rule in points[step].next if rule.after is None for to, _ in rule.targets]
+        moves += [(to, parts) for rule in points[step].rules if rule.after is None for to, _ in rule.targets]
         for end, passed in moves:
             is_new = end in points and end not in usual and not points[end].without_customer
             if end in delay.ends and len(passed) > 1:
@@ -129,6 +129,6 @@ def _iter_detours(journey: Journey, delay: Delay, usual: set[str]) -> Iterator[t
 def _measure_min(journey: Journey, delay: Delay) -> float:
     """Return the sum of the mean times that make up a delay, without any backlog."""
     files = [journey.touchpoints[name] for name in delay.files]
-    rules = [delay.rule, *(rule for file in files for rule in file.next)]
+    rules = [delay.rule, *(rule for file in files for rule in file.rules)]
     times = [*(rule.after for rule in rules), *(file.service_time for file in files)]
     return sum(_compute_mean_min(journey, each) for each in times)

@@ -14,7 +14,13 @@ from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.checks.routes import find_all_targets
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, find_reachable_nodes
+from journeysim.journey.schema.touchpoints import (
+    LEAVE,
+    ROUTE_KEYS,
+    RoutingRule,
+    Touchpoint,
+    find_reachable_nodes,
+)
 
 
 class Delay(NamedTuple):
@@ -62,21 +68,25 @@ def iter_delays(journey: Journey) -> Iterator[Delay]:
     """Yield the waits that begin when a customer leaves."""
     points = journey.touchpoints
     all_files = {name for name, point in points.items() if point.without_customer}
-    for origin in (name for name in points if name not in all_files):
-        for rule in points[origin].next:
+    for origin, key in product((name for name in points if name not in all_files), ROUTE_KEYS):
+        for rule in points[origin].get_rules(key):
             first = all_files.intersection(name for name, _ in rule.targets)
             if rule.after is None and not first:
                 continue
             files = sorted(
                 find_reachable_nodes(first, lambda name: find_all_targets(points[name]) & all_files)
             )
-            work = [(points[name].service_time, [each.after for each in points[name].next]) for name in files]
-            route = join_path("touchpoints", origin, "next", *([rule.name] if rule.name else []))
+            work = [(points[name].service_time, _list_afters(points[name])) for name in files]
+            route = join_path("touchpoints", origin, key, *([rule.name] if rule.name else []))
             times: list[object] = [rule.after, rule.in_working_days, *work]
-            rules = [rule, *(each for name in files for each in points[name].next)]
+            rules = [rule, *(each for name in files for each in points[name].rules)]
             ends = {name for each in rules for name, _ in each.targets} - all_files
-            ends |= {LEAVE for name in files if not points[name].next}
+            ends |= {LEAVE for name in files if not points[name].get_rules("next")}
             yield Delay(origin, files, times, route, rule, sorted(ends))
+
+
+def _list_afters(point: Touchpoint) -> list[object]:
+    return [rule.after for rule in point.rules if rule.after is not None]
 
 
 def _changes_service_time(before: Journey, after: Journey, free_min: float) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
+from journeysim.answer.estimates.comparable_metrics import NEVER_SERVED
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
     BY_WORD_OF_MOUTH,
@@ -147,7 +148,15 @@ def read_rows(card: Scorecard, shown: Sequence[OptionResult]) -> dict[MetricKey,
         if key.metric in FIGURES and _is_wanted(card, key)
         if is_by_need or (key.scope, key.metric) != ("need", MEAN_WAIT)  # which would repeat its step's wait
     ]
-    return {row.key: row for row in (*rows, *_read_work(card)) if has_figures(row)}
+    return {
+        row.key: row for row in (*rows, *_read_work(card)) if has_figures(row) and not _is_of_few(card, row)
+    }
+
+
+def _is_of_few(card: Scorecard, row: Row) -> bool:
+    """Return whether a mean duration of cases only spreads a few returners' days over everybody."""
+    is_duration = row.key.metric in (card.closing_metric, DAYS_TO_SUCCESS)
+    return is_duration and bool(card.return_delays) and not any(days >= 1 for days in row.levels.values())
 
 
 def changes_priority(card: Scorecard, option: OptionResult) -> bool:
@@ -163,6 +172,7 @@ def _is_wanted(card: Scorecard, key: MetricKey) -> bool:
         key.metric == card.closing_metric and card.has_outcomes,
         key.metric in (DAYS_TO_RESOLUTION, DAYS_TO_CLOSE) and key.metric != card.closing_metric,
         key.metric in (SATISFIED_VISITS, SATISFIED_CASES) and key.metric != card.satisfaction_metric,
+        key.metric == NEVER_SERVED and not card.return_delays,
         key.metric == BACKLOG and key.name in card.unstaffed_work,
         key.metric == (WON_BY_WORD_OF_MOUTH if card.others else BY_WORD_OF_MOUTH),
         # Some of so many parts would always differ by chance.
