@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from journeysim.errors import Problem
-from journeysim.journey.schema.key_hints import find_intended_key
+from journeysim.journey.load import lacks_scenario_name, name_scenario
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.language import join_with_commas, lazy_format
@@ -14,24 +14,12 @@ from journeysim.scenario.file_format import ScenarioFile
 
 def mend_outline(document: Document, problems: list[Problem]) -> Document:
     """Report a scenario that lacks its name or has its map's keys at the top, and return it as meant."""
+    if lacks_scenario_name(document):
+        document = name_scenario(document, problems)
     data, fields = dict(get_entries(document.data)), ScenarioFile.model_fields
-    is_nested = isinstance(data.get("journey"), dict)
-    if "lesson" in data or not (
-        is_nested or data.keys() & {"scenario", "options", "market", "replications", "seed"}
-    ):
+    if "scenario" not in data or "lesson" in data:
         return document
-    if "scenario" not in data and ("scenario",) not in document.refused:
-        name = next((key for key in data if find_intended_key(key, fields) == "scenario"), "")
-        hint = (
-            lazy_format("replace {} with {}", name, "scenario")
-            if name
-            else lazy_format("add the line {}", "scenario: What if")
-        )
-        problems.append(
-            make_problem(document, (), lazy_format("the key {} is missing", "scenario"), "", hint)
-        )
-        data["scenario"] = data.pop(name, "What if")
-    if "touchpoints" in data and not is_nested:
+    if "touchpoints" in data and not isinstance(data.get("journey"), dict):
         keys = [key for key in data if key == "journey" or key not in fields]
         hint = lazy_format("add a line journey: and indent these keys below it: {}", join_with_commas(keys))
         problem = "a scenario needs its map under the key journey"

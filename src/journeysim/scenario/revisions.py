@@ -9,9 +9,11 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.typed_values import respell_values
 from journeysim.journey.yaml.document import Document, FilePosition, NodePosition, adopt_names
 from journeysim.language import lazy_format
-from journeysim.scenario.file_format import VariantFile
+from journeysim.scenario.file_format import ScenarioFile, VariantFile
+from journeysim.scenario.options import find_main_map
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource, require_unedited_maps
 from journeysim.scenario.scenario_loader import (
@@ -107,6 +109,7 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any], changes: 
     attached, problems = dict(source.document.attached), list[Problem]()
     given = {"scenario": scenario.name, **convert_settings(settings, attached)}
     adopted = adopt_names(Document(given, ""), problems)
+    adopted = respell_values(adopted, ScenarioFile, lambda: find_main_map(source.document, source.plan))
     written = {key: value for key, value in adopted.data.items() if key != "scenario"}
     # These values are not in the scenario file, so their errors must not point at it.
     marks = {loc: mark for loc, mark in source.document.marks.items() if not loc or loc[0] not in written}

@@ -37,6 +37,7 @@ from journeysim.journey.yaml.scalars import (
     parse_time,
     union_tag,
 )
+from journeysim.journey.yaml.typed_text import EARLY_HOUR, NOON_MIN
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
 from journeysim.utils.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
@@ -446,7 +447,7 @@ def parse_span(value: object) -> Span:
     text = value.strip() if isinstance(value, str) else ""
     match = _SPAN.fullmatch(text)
     if match is None:
-        normalised = normalise_spans(text)
+        normalised = _suggest_spans(text)
         is_one = normalised is not None and "," not in normalised
         raise make_value_error(
             _SPAN_REQUIRED_MESSAGE,
@@ -475,6 +476,26 @@ def normalise_spans(text: str) -> str | None:
     return ", ".join(map(format_span, spans)) if len(spans) == len(parts) else None
 
 
+def _suggest_spans(text: str) -> str | None:
+    """Return what informal hours probably mean, where ``1:00-5:00`` is an afternoon."""
+    span = parse_time_range(text) if re.fullmatch(r"[\d\W]+", text) else None
+    if span and EARLY_HOUR.match(text) and span[0] < span[1] < NOON_MIN:
+        return format_span((span[0] + NOON_MIN, span[1] + NOON_MIN))
+    return (suggest_daytime([span]) if span else None) or normalise_spans(text)
+
+
+def suggest_daytime(spans: Sequence[Span]) -> str | None:
+    """Return the hours that ``09:00-05:00`` would be on the twelve-hour clock, or None if no others fit."""
+    written = [time % MINUTES_PER_DAY or time for span in spans for time in span]
+    times = written[:1]
+    for place, time in enumerate(written[1:], start=1):
+        is_behind = time <= times[-1] if place % 2 else time < times[-1]
+        times.append(time + NOON_MIN if is_behind and 60 <= time < NOON_MIN else time)
+    if times == written or times != sorted(times) or times[0] >= NOON_MIN + 60:
+        return None
+    return ", ".join(map(format_span, zip(times[::2], times[1::2], strict=True)))
+
+
 def format_span(span: Span) -> str:
     """Format a time range as ``HH:MM-HH:MM``."""
     return f"{format_time(span[0])}-{format_end_time(span[1])}"
@@ -495,7 +516,7 @@ def parse_spans(value: object) -> tuple[Span, ...]:
         return ()
     parts = str(value).split(",")
     if not all(_SPAN.fullmatch(part.strip()) for part in parts) and (
-        normalised := normalise_spans(str(value))
+        normalised := _suggest_spans(str(value))
     ):
         raise make_value_error(_SPAN_REQUIRED_MESSAGE, lazy_format("write {}", normalised))
     written = tuple(map(parse_span, parts))
@@ -521,9 +542,11 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
     # A real break over midnight is shorter than the closure between two working days. A longer one means that
     # the morning was simply listed last.
     if rest < 0 or any(pause >= rest for pause in over_midnight):
+        starts_at_night = EARLY_HOUR.match(str(by_clock[0][0] // 60))
+        daytime = suggest_daytime(written) if starts_at_night else None
         raise make_value_error(
             "these time ranges are out of order",
-            lazy_format("write {}", ", ".join(map(format_span, by_clock))),
+            lazy_format("write {}", daytime or ", ".join(map(format_span, by_clock))),
         )
 
 
@@ -756,5 +779,7 @@ def _check_closing_time(opening: int, closing: int) -> FieldConstraint:
     return FieldConstraint(
         opening >= closing,
         "the closing time must be after the opening time",
-        "the latest closing time is 24:00; for overnight hours, write 22:00-06:00",
+        lazy_format("did you mean {}?", daytime)
+        if (daytime := suggest_daytime([(opening, closing)]))
+        else "the latest closing time is 24:00; for overnight hours, write 22:00-06:00",
     )

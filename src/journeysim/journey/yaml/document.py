@@ -36,6 +36,7 @@ class NodePosition(NamedTuple):
     set_at: str = ""  # the path under ``set`` that put the value here, if any
     origin: Loc = ()  # where the user wrote the value, if it has been moved
     percentage: str = ""  # the text that the user wrote for a share, if it has been made a number
+    typed: str = ""  # the text of a value that has been respelt, or of a number such as 90.000
 
 
 class Implied(NamedTuple):

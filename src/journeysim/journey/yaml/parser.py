@@ -38,6 +38,7 @@ from journeysim.journey.yaml.hints import (
     rejoin_comma_split,
     to_half_width,
 )
+from journeysim.journey.yaml.typed_text import POINT_IN_THOUSANDS
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.plain_text import normalise_text
 
@@ -259,6 +260,8 @@ class _YamlReader:
         else:
             existing = self.marks.get(loc)
             self.marks[loc] = NodePosition(self._get_position(event), existing and existing.key)
+            if isinstance(value, float | str) and POINT_IN_THOUSANDS.fullmatch(event.value.lstrip("+-")):
+                self.marks[loc] = self.marks[loc]._replace(typed=event.value)
             if value is None:
                 self.refused.add(loc)
             else:
@@ -287,7 +290,7 @@ class _YamlReader:
             hint = "remove the key" if text in _NULL else ""
             self._add_problem(event, loc, error.args[0], text[:40], hint)
             return None
-        return text if text.startswith("+") and (self._is_change or _is_in_change(loc)) else value
+        return text if text.startswith("+") and (self._is_change or is_in_change(loc)) else value
 
     def _record_spacing_mistakes(self, event: Any, loc: Loc) -> None:
         """Record a possible syntax mistake if a string looks like mistyped ``key: value`` lines.
@@ -435,7 +438,7 @@ class _YamlReader:
         raise InputError(self.problems)
 
 
-def _is_in_change(loc: Loc) -> bool:
+def is_in_change(loc: Loc) -> bool:
     """Return whether a value is part of a change, where a number such as ``+1`` must keep its sign."""
     match loc:
         case ("options" | "variants", _, "add", *_):

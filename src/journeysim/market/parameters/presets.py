@@ -34,6 +34,7 @@ from journeysim.journey.schema.problems import (
     sort_problems,
 )
 from journeysim.journey.schema.short_forms import expand_percentages
+from journeysim.journey.schema.typed_values import respell_values
 from journeysim.journey.yaml.document import Document, Loc, adopt_names, format_loc, get_nested
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.scalars import format_map_duration, parse_duration
@@ -363,7 +364,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
     The behaviour can have been written for an earlier version, so removed parameters are handled here too.
     """
-    document = expand_percentages(document, Behaviour)
+    document = expand_percentages(respell_values(document, Behaviour), Behaviour)
     data = document.data
     if not isinstance(data, dict):
         return BehaviourSource(document, text=text, is_inline=is_inline)

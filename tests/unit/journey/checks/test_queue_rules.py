@@ -40,7 +40,7 @@ ERRORS = [
         {"queues__line__call_ratio": {"a": 0, "other": 3}},
         "queues.line.call_ratio.a: a number of 1 or more is required",
     ),
-    ({"queues__line__last_ticket": "4:30 pm"}, "hint: write 16:30"),
+    ({"queues__line__last_ticket": "16h30"}, "hint: write 16:30"),
     ({"queues__line__last_ticket": ["16:30"]}, "for example 16:30 or {before_close: 30 min}"),
     ({"queues__line__callback": {"acceptable_wait": {"constant": "0 s"}}}, "an acceptable wait above 0"),
     ({"staff__tellers__serves": [{"line": {}}]}, "from_length or from_wait is required"),

@@ -180,9 +180,9 @@ def test_less_common_forms_validate() -> None:
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        ("open: 09:00", "open: 9:00"),
+        ("open: 09:00", "open: 9h"),
         ("open: 09:00", "opens: 09:00"),
-        ("11:30: 4", "9:30: 4"),
+        ("11:30: 4", "1:30: 4"),
         ("11:30: 4", "24:30: 4"),
         ("11:30: 4", "11:30: 4.5"),
         ("mean: 3 min", "mean: 3"),

@@ -109,7 +109,7 @@ def test_leave_applies_in_every_staff_group() -> None:
         ({"people": {"Anna": {"hours": 40, "on": "moday"}}}, "people.Anna.on: this is not a recognised day"),
         ({"people": {"Anna": {"hours": 40, "on": {"mon": "till noon"}}}}, ("people.Anna.on.mon: a time range is required, found till noon, hint: for example 09:00-13:00, "
             "until 15:00, from 10:00, all day or off")),
-        ({"people": {"Anna": {"hours": 40, "on": {"mon": "until 3pm"}}}}, ("people.Anna.on.mon: a time of day in the form HH:MM is required, found until 3pm, hint: write "
+        ({"people": {"Anna": {"hours": 40, "on": {"mon": "until 15h"}}}}, ("people.Anna.on.mon: a time of day in the form HH:MM is required, found until 15h, hint: write "
             "15:00")),
         ({"people": {"Anna": {"hours": 40, "on": {"mon": "9-13"}}}}, ("people.Anna.on.mon: a start and end time are required, in the form HH:MM-HH:MM, found 9-13, "
             "hint: write 09:00-13:00")),

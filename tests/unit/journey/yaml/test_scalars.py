@@ -103,10 +103,9 @@ def test_times_are_minutes_after_midnight(hours: str, minutes: tuple[int, int]) 
 @pytest.mark.parametrize(
     ("value", "words"),
     [
-        ("9:00", "write 09:00"),
+        ("5.30", "17:30 or 05:30"),
         ("9.30", "write 09:30"),
         ("9h30", "write 09:30"),
-        ("5 pm", "write 17:00"),
         (9, "write 09:00"),
         ("24:01", "HH:MM"),
         ("25:00", "write 01:00"),
@@ -114,7 +113,6 @@ def test_times_are_minutes_after_midnight(hours: str, minutes: tuple[int, int]) 
         ("noon", "HH:MM"),
         (750, "HH:MM"),
         ("09:00 ", "HH:MM"),
-        ("０９:００", "HH:MM"),
     ],
 )
 def test_invalid_time_is_rejected(value: Any, words: str) -> None:
@@ -172,4 +170,4 @@ def test_single_name_equals_list_of_one() -> None:
 
 def test_hint_never_suggests_fractional_staff_count() -> None:
     assert refused({"staff.tellers.count": "60%"}).endswith("a whole number is required, found 60%")
-    assert refused({"staff.tellers.count": "3 EUR"}).endswith("hint: write 3")
+    assert refused({"staff.tellers.count": "3 people"}).endswith("hint: write 3")
