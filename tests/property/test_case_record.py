@@ -7,7 +7,7 @@ import polars as pl
 import pytest
 from hypothesis import given, settings
 from tests.support.branch.days import make_journey
-from tests.support.case_maps import BEHAVIOUR, draw_case_map, record_cases
+from tests.support.case_maps import BEHAVIOUR, draw_case_map, draw_setbacks, record_cases
 from tests.support.claims import MONDAY
 from tests.support.strategies import journey_maps
 
@@ -77,7 +77,16 @@ def select(metrics, scopes, metric):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_tables_and_metrics_are_one_record(seed):
-    data = draw_case_map(seed)
+    assert_one_record(draw_case_map(seed))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(3))
+def test_they_are_one_record_with_rules_after_setbacks(seed):
+    assert_one_record(draw_setbacks(seed))
+
+
+def assert_one_record(data):
     metrics, cases, timeline = record_cases(make_journey(data), DAYS)
     assert_intervals_cover_each_case(cases, timeline)
     assert_visits_and_ratings_are_counted_once(metrics, timeline, DAYS)

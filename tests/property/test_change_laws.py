@@ -48,6 +48,13 @@ def test_law_holds(check, kind, seed, folder):
     run_trial(check, kind, seed, folder)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("number", range(2))
+@pytest.mark.parametrize("check", [next(iter(law.CHECKS)) for law in LAWS if law is not law_6_hints])
+def test_law_holds_for_rules_after_setbacks(check, number, folder):
+    run_trial(check, "returns", f"{SEED}/{check.__name__}/{number}", folder)
+
+
 def test_a_check_that_tests_nothing_fails(folder):
     with pytest.raises(AssertionError, match="void"):
         run_trial(lambda trial: assume(False), "plain", SEED, folder)

@@ -107,6 +107,22 @@ def test_every_figure_obeys_the_laws(name, tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
+def test_main_figures_obey_the_laws_where_customers_return():
+    document, _alike = SCENARIOS["returns"](random.Random(0))
+    run = simulate(document, scenario="returns", days=5, replications=2, options={"Today": {}})
+    questions = [
+        (word, ending)
+        for word, ending in list_questions("twin a")
+        if word in ("visits", "cases") or "served" in word
+        if ending in ("", "by segment", "by need", "by step")
+    ]
+    answers, _tables = ask(run, questions)
+    assert len(answers) > 8
+    checks = check_answers(answers, get_scorecard(run).months)
+    assert [(law, question, figures) for law, question, found in checks for figures in found] == []
+
+
+@pytest.mark.slow
 def test_hours_by_step_add_up_if_no_file_is_open_at_either_end():
     document, _alike = SCENARIOS["back_office"](random.Random(0))
     quiet = "2026-06-01..2027-01-31", "2027-02-04..2027-06-01"

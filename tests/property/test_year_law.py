@@ -128,7 +128,28 @@ def list_disagreements(shorts, years):
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(TRIALS), ids="{:04}".format)
 def test_short_run_agrees_with_a_year_or_says_so(number):
-    data = draw_scenario(f"{SEED}/{number}")
+    check_against_a_year(draw_scenario(f"{SEED}/{number}"))
+
+
+@pytest.mark.slow
+def test_so_does_the_gain_from_customers_who_come_back():
+    """The map has no files, because a delay ahead of an overloaded team is among the model's limits."""
+    journey = {
+        "journey": "Branch",
+        "hours": {"mon-tue": HOURS},
+        "arrivals": "30 per hour",
+        "patience": "1 min",
+        "outcomes": {"signed": {"kind": "success", "value": 100}},
+        "touchpoints": {"counter": {"served_by": "tellers", "service_time": "1 min", "outcome": "signed"}},
+    }
+    options = {
+        "Today": {},
+        "Plan": {"touchpoints.counter.if_abandoned": {"to": "counter", "after": "7 days"}},
+    }
+    check_against_a_year({"scenario": "Year", "replications": 4, "journey": journey, "options": options})
+
+
+def check_against_a_year(data):
     shorts = [answer(data)]
     if "not typical" in "".join(shorts[0]["main_notes"][:1]):
         assert "holds for the simulated days" in shorts[0]["sentences"][-1]

@@ -9,6 +9,7 @@ import polars as pl
 from journeysim.answer.case_ledger import build_cases_table, build_timeline, order_ledger
 from journeysim.branch import list_open_days, list_warm_up_days
 from journeysim.experience import score_replication
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.market import load_behaviour
 from tests.support.branch.days import changed
 from tests.support.claims import MONDAY
@@ -137,3 +138,37 @@ def draw_back_office(seed):
         {"needs.in person.promised_within": "3 days", "needs.in person.promised_from": "check"},
     ]
     return changed(data, {k: v for change in changes if luck.random() < 0.3 for k, v in change.items()})
+
+
+def draw_setbacks(seed):
+    """Return a random map of applications in a crowded branch, with rules on the routes after setbacks."""
+    data, luck = draw_case_map(seed), random.Random(f"setbacks {seed}")
+    steps = data["touchpoints"]
+    calls = [{"to": name, "per_week": [5]} for name in ("phone", "tracker") if name in steps]
+    reactions = {"patience": "2 days", "acceptable_wait": "1 day"}
+    reactions |= {"status_enquiries": luck.choice(calls)} if calls else {}
+
+    def some(keys):
+        return {key: value for key, value in keys.items() if luck.random() < 0.4}
+
+    def route(targets, in_person=True):
+        after = luck.choice(["20 min", "1-3 h", "1 day", "2 working days"])
+        back = {"to": luck.choice(targets), "after": after, "probability": 0.5}
+        handover = {"to": "check", "probability": 0.2}
+        if in_person:
+            when = luck.choice([{"segment": "old"}, {"waited_over": "4 min"}, {"failed_before": False}])
+            back |= some(reactions | {"when": when})
+            handover |= some(reactions)
+        at_once = {"to": luck.choice(["form", "desk"]), "probability": 0.2}
+        return [back, handover, at_once, {"to": "leave"} | some({"outcome": "declined"})]
+
+    queue = {"capacity": 2, "balk": {"at_length": 1, "probability": 0.4}}
+    for name in ("talk", "desk"):
+        routes = {key: route([name, "form", {"talk": 0.5, "desk": 0.5}]) for key in ROUTE_KEYS[1:]}
+        steps[name] |= {"failure_rate": 0.2, "queue": queue} | routes
+    steps["till"]["if_abandoned"] = [{"to": "till", "after": "1 day", "probability": 0.5}, {"to": "leave"}]
+    steps["check"].pop("fails", None)
+    for name in ("form", "check"):
+        routes = ["talk", {"talk": 0.5, "check": 0.5}, route([name, "talk"], in_person=name == "form")]
+        steps[name] = {"failure_rate": 0.25, "if_failed": luck.choices(routes, (1, 1, 3))[0]} | steps[name]
+    return data | {"arrivals": {"per_hour": 6}, "patience": "8 min"}

@@ -77,6 +77,9 @@ NEUTRAL = {
     "a form the day before": start_with_form(later("desk")),
     "a message afterwards": {THEN: later("x")} | add(x=TEXT),
     "a message after giving up": {IF_ABANDONED: "home"} | add(home={"next": later("x")}, x=TEXT),
+    "a message the day after giving up": {IF_ABANDONED: later("x")} | add(x=TEXT),
+    "a return that never comes": CLOSING | {IF_ABANDONED: later("desk", 5, patience={"constant": "1 day"})},
+    "an outcome for giving up": CLOSING | {IF_ABANDONED: {"to": "leave", "outcome": "declined"}},
     "declining half": OUTCOMES | {THEN: HALF_DECLINED},
     "a survey after giving up": {IF_ABANDONED: "x"} | add(x=APP | COURTESY),
     "a complaint after giving up": CLERKS
@@ -85,6 +88,7 @@ NEUTRAL = {
 }
 RESCUES = {
     "the app": {IF_ABANDONED: "x"} | add(x=APP | {"service_time": "5 min"}),
+    "coming back": {IF_ABANDONED: later("desk")},
     "a callback": {"touchpoints.desk.queue": {"callback": {"after": "10 s"}}},
 }
 NEGLECT = {
@@ -128,6 +132,8 @@ SHARE_REPAIRED = {
     "by trying again": (1, {IF_FAILED: "desk"}),
     "the next day": (1, fix_with({"next": later("fix")}, fix=DESK)),
     "for half": (0.5, fix_with({"next": [later("fix", probability=0.5), {"to": "leave"}]}, fix=DESK)),
+    "by coming back": (4 / 9, {IF_FAILED: [later("desk", probability=0.5), {"to": "leave"}]}),
+    "by a rule that hands over the file": (1, CLOSING | {IF_FAILED: later("fix")} | add(fix=FILE)),
     "in seconds": (1, fix_with(QUICK)),
     "in seconds, the next day": (1, fix_with({"next": later("fix")}, fix=QUICK)),
     "in the back office": (1, fix_with(DESK | {"lane": "back"})),

@@ -26,6 +26,8 @@ PLAIN = {
     "failures": {"touchpoints.desk.failure_rate": 0.1},
     "shorter hours": {"hours": {"mon-fri": "09:00-15:00"}},
 }
+RETURNS = {"returns": {"touchpoints.desk.if_abandoned": {"to": "desk", "after": "1 day"}}}
+IMPATIENT = {"patience": "3 min", "hours": {"mon-tue": "09:00-17:00"}}
 UNSAFE = {
     "from November": {"set": TWO, "period": {"from": "2027-11-01"}},
     "from next year": {"set": TWO, "period": {"from": "2028-01-01"}},
@@ -48,7 +50,7 @@ def list_simulated(options, journey=None):
 
 
 def test_only_plain_changes_are_extrapolated():
-    assert list_simulated(PLAIN | UNSAFE) == [*UNSAFE]
+    assert list_simulated(PLAIN | RETURNS | UNSAFE) == [*UNSAFE]
 
 
 @pytest.mark.parametrize("days", ["2027-12-06..2027-12-10", "2028-12-04..2028-12-08"])
@@ -65,9 +67,14 @@ def test_a_peak_in_the_baseline_is_extrapolated_only_if_it_recurs(days, simulate
 
 
 @pytest.mark.slow
-def test_an_extrapolated_npv_is_within_a_fifth_of_its_simulated_sources():
-    short, full = (run_bank(PLAIN, None, YEAR | {"months": months}, replications=3) for months in (12, 36))
-    for name in PLAIN:
+@pytest.mark.parametrize(
+    ("options", "journey", "replications"),
+    [(PLAIN, None, 3), pytest.param(RETURNS, IMPATIENT, 1, marks=pytest.mark.claims)],
+    ids=["plain", "returns"],
+)
+def test_an_extrapolated_npv_is_within_a_fifth_of_its_simulated_sources(options, journey, replications):
+    short, full = (run_bank(options, journey, YEAR | {"months": months}, replications) for months in (12, 36))
+    for name in options:
         error = 0.2 * sum(abs(full[name][part]) for part in NPV_PARTS)
         assert measure_npv_gain(short, name) == pytest.approx(measure_npv_gain(full, name), abs=error), name
 

@@ -64,7 +64,7 @@ def assign_roles(
 
 def _list_next(point: Touchpoint) -> set[str]:
     """Return where a customer can go after a successful service, which may include leaving."""
-    return {name for rule in point.next for name, _ in rule.targets}
+    return {name for rule in point.get_rules("next") for name, _ in rule.targets}
 
 
 def _find_fixes(journey: Journey, asides: set[str], unserved: set[str]) -> set[str]:
@@ -79,7 +79,7 @@ def _find_fixes(journey: Journey, asides: set[str], unserved: set[str]) -> set[s
 
     usual = follow((need.start for need in journey.needs.values()), points)
     passed = asides | (unserved & usual)
-    starts = [point.if_failed for point in points.values() if point.failure_rate]
+    starts = [to for point in points.values() if point.failure_rate for to in point.list_targets("failed")]
     starts += [name for need in journey.needs.values() for name in need.entry_points[1:]]
     return follow(starts, passed) - passed
 

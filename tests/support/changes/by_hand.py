@@ -3,6 +3,8 @@
 import copy
 import re
 
+SETBACKS = ("if_failed", "if_balked", "if_abandoned", "if_rejected")
+ROUTES = {"next", *SETBACKS}
 UNIT_MIN = {"s": 1 / 60, "min": 1, "h": 60, "days": 1440, "working days": 1440}
 DURATION = re.compile(r"(?:([\d.]+)-)?(-?[\d.]+) (s|min|h|days|working days)")
 

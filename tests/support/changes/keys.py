@@ -5,7 +5,7 @@ from collections import defaultdict
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from tests.support.changes.by_hand import DURATION, delete, locate, look_up
+from tests.support.changes.by_hand import DURATION, ROUTES, delete, locate, look_up
 
 SCHEMA = json.loads((Path(__file__).parents[3] / "schemas/scenario.json").read_text("utf-8"))
 _UNRECORDED = {"recorded", "arrivals", "shifts", "day_factor", "sickness_rate"}
@@ -61,7 +61,7 @@ def _add_old_value(key, file, model):
     loc = key.loc
     if (written := look_up(file, loc)) is not None:
         return replace(key, old=written, is_written=True)
-    if loc[-1] == "patience" and "next" not in loc:
+    if loc[-1] == "patience" and ROUTES.isdisjoint(loc):
         return replace(key, varies=True)
     place = ("journey", "queues", loc[2], *loc[4:]) if loc[3:4] == ("queue",) else loc
     default = model.get(place, model.get((*loc[:-1], 0, loc[-1])))
@@ -84,10 +84,10 @@ def _walk(schemas, written, loc, path):
         yield key
         if key.is_time:
             return
-    if isinstance(written, list) and loc[-1] == "next":
+    if isinstance(written, list) and loc[-1] in ROUTES:
         for n, rule in enumerate(written):
             yield from _walk([form.get("items") for form in forms], rule, (*loc, n), (*path, rule["to"]))
-    elif isinstance(written, dict) and (loc[-1] != "next" or "to" in written):
+    elif isinstance(written, dict) and (loc[-1] not in ROUTES or "to" in written):
         named, others = _list_properties(forms)
         for name in written if key else written | named:
             yield from _walk(named.get(name) or others, written.get(name), (*loc, name), (*path, name))
@@ -95,7 +95,7 @@ def _walk(schemas, written, loc, path):
 
 def _make_key(forms, written, loc, path):
     if any("Distribution" in form.get("$ref", "") for form in forms):
-        return Key(loc, path, "distribution", "9 days" if "next" in loc else "9 min", loc[-1] == "lateness")
+        return Key(loc, path, "distribution", "9 days" if ROUTES & {*loc} else "9 min", loc[-1] == "lateness")
     example = next((form["examples"][0] for form in forms if form.get("examples")), None)
     if DURATION.fullmatch(str(written or example)):
         return Key(loc, path, "duration", example or written)

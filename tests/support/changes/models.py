@@ -2,7 +2,10 @@
 
 import math
 from datetime import date
+from itertools import chain
 from pathlib import Path
+
+from tests.support.changes.by_hand import ROUTES
 
 # The fitted map has recorded this week.
 WEEK = {name: date(2027, 3, n) for n, name in enumerate(["mon", "tue", "wed", "thu", "fri", "sat", "sun"], 1)}
@@ -60,7 +63,8 @@ def _tabulate_map(plan):
     for name, step in settings["touchpoints"].items():
         if "wrap_up" in step and not plan.touchpoints[name].wrap_up.mean_min():
             del step["wrap_up"]
-        for rule in step["next"]:
+        routes = (step[key] for key in ROUTES if isinstance(step[key], list | tuple))
+        for rule in chain(*routes):
             match rule.get("after"):
                 case {"mixture": _} as delay:
                     rule["after"] = _summarise_days(delay)

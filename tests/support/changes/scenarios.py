@@ -5,7 +5,7 @@ import re
 import yaml
 
 import journeysim
-from tests.support.changes.by_hand import edit, locate
+from tests.support.changes.by_hand import SETBACKS, edit, locate
 from tests.support.records.known_branch import tickets
 from tests.support.shortcuts import shorten_holdout
 
@@ -14,13 +14,15 @@ PEAK = {"09:00": 10, "11:30": 20, "14:00": 10}
 
 
 def draw_scenario(rng, kind, folder):
-    """Return a valid scenario of one of the `KINDS`, without changes. Its data files are in the folder."""
+    """Return a valid scenario of one of the `KINDS` or with "returns". Its data files are in the folder."""
     plan = _read_fitted_map(folder) if kind == "fitted" else _draw_map(rng)
     file = {"scenario": "S", "journey": plan}
     if kind == "plain" and "needs" not in plan and rng.random() < 0.4:
         del plan["touchpoints"]["welcome"]["next"]  # leaves the steps in written order
     if kind == "delays":
         _add_second_visit(rng, plan)
+    if kind == "returns":
+        _add_return(rng, plan)
     if kind == "appointments":
         slots = rng.choice([{"every": "1 h"}, {"per_day": 20}])
         slots |= _some(rng, 0.7, taken=0.7, no_show="10%", lateness="3 min")
@@ -119,6 +121,12 @@ def _add_second_visit(rng, plan):
     plan["outcomes"] = {"sold": {"kind": "success", "value": 900} | _some(rng, 0.5, score=0.2)}
     plan["touchpoints"]["advice"]["next"] = rng.choice([rule, [rule]])
     plan["touchpoints"]["signing"] = {"service_time": "10 min", "outcome": "sold"}
+
+
+def _add_return(rng, plan):
+    rule = {"to": "advice", "after": rng.choice(["10 days", "4-8 days", "4-8 working days"])}
+    route = rng.choice([rule, [rule], [rule | {"probability": 0.5}, {"to": "leave"}]])
+    plan["touchpoints"]["counter"] |= {"failure_rate": "5%", rng.choice(SETBACKS): route}
 
 
 def _draw_market(rng, kind):

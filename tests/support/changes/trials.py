@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 import journeysim
-from tests.support.changes.by_hand import edit, format_file, locate, mean_min
+from tests.support.changes.by_hand import SETBACKS, edit, format_file, locate, mean_min
 from tests.support.changes.keys import list_keys
 from tests.support.changes.models import UNCHECKED, list_differences, tabulate
 from tests.support.changes.scenarios import draw_scenario
@@ -19,6 +19,7 @@ from tests.support.changes.values import draw_relative_change
 MAX_DRAWS = 200
 _OWN_SECTIONS = {
     "special": {"next", "outcomes"},
+    "returns": {*SETBACKS},
     "appointments": {"appointments"},
     "programmes": {"programmes"},
 }

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from tests.support.changes.by_hand import UNIT_MIN, mean_min, move, stretch
+from tests.support.changes.by_hand import ROUTES, UNIT_MIN, mean_min, move, stretch
 from tests.support.changes.keys import Key
 from tests.support.changes.scenarios import draw_duration
 
@@ -29,7 +29,7 @@ def draw_new_value(rng, key):
     if key.kind == "distribution":
         value = (
             rng.choice(["9 days", "3-6 days"])
-            if "next" in key.loc
+            if ROUTES & {*key.loc}
             else draw_duration(rng, rng.choice([4, 9]))
         )
     elif key.kind == "duration":

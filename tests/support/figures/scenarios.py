@@ -75,6 +75,14 @@ def hotline(rng):
     return {"journey": journey, "days": 10, "replications": 8}, TWINS | {"weekday": ".*"}
 
 
+def returns(rng):
+    journey = _counter(rng, rng.randint(10, 12), 1, outcomes={"done": {"kind": "success", "value": 5}})
+    back = {"to": "counter", "after": "1 working day", "probability": "50%", "patience": "5 days"}
+    retry = {"failure_rate": "10%", "if_failed": {"to": "counter", "after": "1 h"}}
+    journey["touchpoints"]["counter"] |= retry | {"if_abandoned": [back, "leave"], "outcome": "done"}
+    return {"journey": journey, "days": 10, "replications": 4}, TWINS
+
+
 def weeks(rng):
     options = {"Rush": {"arrivals.day_factor": {"2027-03-08..2027-03-31": 1.6}}}
     document = {"journey": _loan(rng, rng.randint(40, 50), 2), "start_date": "2027-01-04", "days": 63}
@@ -185,6 +193,6 @@ def market_options(rng):
     }, TWINS
 
 
-_WITHOUT_MARKET = saturday, hotline, weeks, log, back_office, app
+_WITHOUT_MARKET = saturday, hotline, returns, weeks, log, back_office, app
 _WITH_MARKET = branches, market, lender, states, market_options
 SCENARIOS = {each.__name__: each for each in (*_WITHOUT_MARKET, *_WITH_MARKET)}

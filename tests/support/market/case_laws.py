@@ -85,6 +85,9 @@ def try_repairs(seed):
         "fortnight": repair(delay("repair", 14, accepted=20)),
         "SMS": fail(home={"next": later("sms")}, sms={}),
         "thrice": fail_repeatedly(3, 0.2),
+        "rule": steps(
+            v0=desk(failure_rate=0.2, next=DONE, if_failed=later("repair")), repair=desk(next=DONE)
+        ),
     }
     gains = count_customers(ONE_VISIT, prompt | others, seed)
     cost = {name: each / gains["never"] for name, each in gains.items()}
@@ -93,6 +96,7 @@ def try_repairs(seed):
     yield Finding("repaired next day / never", cost["next day"], 0.25, 0.7)
     yield Finding("a day's wait for a repair / no repair", cost["next day"] - cost["at once"], 0.1, 0.45)
     yield Finding("repaired in a fortnight, as promised / never", cost["fortnight"], 0.25, 0.85)
+    yield Finding("a return by a rule / by a step at home", cost["rule"] / cost["next day"], 0.9, 1.1)
     yield Finding("only an SMS / no repair", cost["SMS"], 0.85, 1.15)
     yield Finding("three failures / one", cost["thrice"], 1.5, 3.3)
 

@@ -31,6 +31,8 @@ def make_bank(options, journey=None, market=HALF_YEAR, **settings):
         "market": market,
         "options": {"Today": {}} | options,
     }
+    if market is None:
+        del data["market"], data["parameter_sampling"]
     with warnings.catch_warnings(action="ignore"):
         return parse_scenario(to_yaml(data | settings))
 
