@@ -31,6 +31,7 @@ EXEMPTIONS = {
         r"hotline: number of hang-ups by segment": "stored only for the last attempt, as its label says",
         r"(app|back_office): (service time|backlog) by": "alone, it is that of a named step with a queue",
         r": (complaints|(bad|good) stories( told)?) by (wait|queue wait|days)": "given and labelled per 100",
+        r"returns: time by .*\[records\]": "the days of a case, as labelled, but alone a visit's minutes",
         r"(time|days) by (step|outcome)|satisfaction by step": "another figure, under its own label",
         r"(branches|market.*|lender|states): (nps|customer satisfaction) by": (
             "of visits or of customers, as labelled"
