@@ -16,6 +16,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.short_forms import expand_percentages
 from journeysim.journey.schema.sketch import complete_map, to_short_map
+from journeysim.journey.schema.typed_values import respell_patch
 from journeysim.journey.yaml.document import Document
 
 
@@ -80,6 +81,7 @@ def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable
         raise_if_problems(log.problems)
         return carry_recorded_days(journey.document, changed, [each.patch for each in log.edits])
 
-    changes = build_patches(patches, "patch", remove)
+    typed = build_patches(patches, "patch", remove)
+    changes = [respell_patch(patch, Journey, lambda: written.data) for patch in typed]
     patched = load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
     return mark_closed_dates(patched, get_closed_dates(journey))
