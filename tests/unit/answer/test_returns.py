@@ -7,6 +7,7 @@ import journeysim
 from journeysim.answer.decision.changes import compare_definitions
 from journeysim.answer.decision.unfelt_times import iter_delays
 from journeysim.answer.estimates.lost_work import _compute_weekly_work
+from journeysim.answer.wording.settings import describe_new_value, name_setting
 from journeysim.calibration.validation.backtest import _remove_returns
 from journeysim.explore.delays import change_delays, list_delays
 from journeysim.search.parameters import Perturbation, PerturbationMode
@@ -58,6 +59,24 @@ def test_never_served_agrees_with_the_outcomes_and_waits_lead(load, keys):
     )
     assert "The mean wait is" in str(run)
     assert "between" not in str(run)
+
+
+@pytest.mark.slow
+def test_clearing_a_backlog_is_not_credited_with_serving_more_at_the_counter(load):
+    counter = {"served_by": "tellers", "service_time": "2 min", "failure_rate": 0.2, "if_failed": HALF_RETURN}
+    review = {"served_by": "clerks", "service_time": "20 min", "lane": "back", "without_customer": True}
+    points = {"counter": counter | {"next": "review"}, "review": review | {"outcome": "done"}}
+    sections = OUTCOMES | {"staff": {"tellers": 1, "clerks": 1}, "touchpoints": points}
+    answer = str(journeysim.run(load({"staff.clerks.count": 4}, sections), jobs=1))
+    assert "rising" in answer
+    assert "never" not in answer
+
+
+def test_return_to_the_same_step_is_worded_as_coming_back():
+    assert name_setting(f"{ROUTE}.counter.probability") == "share coming back to counter"
+    assert name_setting(f"{ROUTE}.kiosk.probability") == "share going from counter to kiosk"
+    change = describe_new_value(f"{ROUTE}.after", "2 days", "3 days", "counter")
+    assert change == "delay before coming back to counter lengthened from 2 days to 3 days"
 
 
 def test_delay_after_a_setback_has_a_slider_and_a_route(load):

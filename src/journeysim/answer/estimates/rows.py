@@ -173,6 +173,8 @@ def _is_wanted(card: Scorecard, key: MetricKey) -> bool:
         key.metric in (DAYS_TO_RESOLUTION, DAYS_TO_CLOSE) and key.metric != card.closing_metric,
         key.metric in (SATISFIED_VISITS, SATISFIED_CASES) and key.metric != card.satisfaction_metric,
         key.metric == NEVER_SERVED and not card.return_delays,
+        # Cases that are lost early end at once, while those behind a growing backlog go uncounted.
+        key.metric == NEVER_SERVED and any(map(card.has_growing_backlog, card.options)),
         key.metric == BACKLOG and key.name in card.unstaffed_work,
         key.metric == (WON_BY_WORD_OF_MOUTH if card.others else BY_WORD_OF_MOUTH),
         # Some of so many parts would always differ by chance.
