@@ -94,6 +94,15 @@ def test_impatient_returners_are_not_the_worst_point():
     assert slide.columns[0].name == "the wait to return to “Welcome”"
 
 
+@pytest.mark.slow
+def test_headline_says_that_fewer_return_to_a_step_that_everybody_needs():
+    options = {"Today": {}, "More": {"staff.tellers.count": 3}}
+    scenario = {"scenario": "Returns", "journey": build_map(), "days": 10, "options": options}
+    slide = build_slide(journeysim.run(scenario, replications=4, jobs=1, progress=None), compare="More")
+    # With three tellers, the only customer who returns gave up during the warm-up.
+    assert "<1 of 100 return to “Welcome” instead of" in slide.headline
+
+
 def test_a_number_stays_with_its_unit_if_they_fit():
     assert wrap_lines("a wait of 10 min, or more", 13) == ("a wait of", "10 min, or", "more")
     assert wrap_lines("10 min", 4) == ("10", "min")
