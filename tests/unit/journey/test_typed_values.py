@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from journeysim import what_if
+from journeysim.calibration.maps.merge_edits import merge_map
 from journeysim.errors import InputError
 from journeysim.journey.load import parse_journey
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
@@ -34,7 +35,7 @@ journey:
     tue: <9 a.m. to 5:30 PM|09:00-17:30>
     wed: [<9:00–12:00|09:00-12:00>, <1pm-5pm|13:00-17:00>]
     thu: {open: <９：００|09:00>, close: <下午5点|17:00>}
-  arrivals: {<9am-12pm|09:00-12:00>: <６|6> per hour, <1pm|13:00>: 4 per hour}
+  arrivals: {<9am-12pm|09:00-12:00>: <6人／小时|6人/小时>, <1pm|13:00>: 4 per hour}
   staff:
     tellers: {count: {<9:00|09:00>: 2, <1pm|13:00>: <３|3>}, cost_per_hour: <€25|25>}
     ２号: {shifts: {9am: {people: 1, on: mon-thu, hours: <9am-5pm|09:00-17:00>}}}
@@ -106,6 +107,12 @@ def test_settings_grids_and_patches_take_typed_values(
         ("count: 2", "count: {9:00: 2, 1:00: 3}", "13:00 or 01:00"),
         ("count: 2", "count: {09:00: 2, 9am: 3}", "write 09:00"),
         ("count: 2", "count: €2", "a plain number"),
+        ("09:00-17:00", "上午9点-上午12点", "write 09:00-12:00"),
+        ("09:00-17:00", "晚上8点-晚上1点", "write 20:00-01:00"),
+        ("09:00-17:00", "6pm-12:00", "write 18:00-24:00"),
+        ("09:00-17:00", "下午01:30-05:00", "write 13:30-17:00"),
+        ("25", "'€90,000'", "write €90000"),
+        ("25", "'€1,50'", "write €1.50"),
         ("25", "$25", "the map's currency"),
         ("6 per hour", "1,200 per day", "write 1200 per day"),
     ],
@@ -114,6 +121,15 @@ def test_doubtful_value_is_refused(old: str, new: str, hint: str) -> None:
     with pytest.raises(InputError) as caught:
         parse_journey(MAP.replace(old, new))
     assert hint in caught.value.problems[0].hint
+
+
+def test_rate_in_full_width_digits_keeps_the_spelling_that_its_run_id_rests_on() -> None:
+    assert "每天１２０人" in repr(parse_scenario(MAP.replace("6 per hour", "每天１２０人")).settings)
+
+
+def test_setting_with_a_point_for_thousands_draws_a_warning() -> None:
+    scenario = load_scenario("four-tellers", changes=["staff.tellers.cost_per_hour=90.000"])
+    assert [each.hint for each in scenario.warnings if "decimals" in each.problem] == ["did you mean 90000?"]
 
 
 def test_day_of_twenty_hours_is_kept_with_a_warning() -> None:
@@ -149,3 +165,9 @@ def test_scenario_without_its_name_is_told_so(first_line: str) -> None:
             parse(f"{first_line}\njourney: four-tellers\noptions: {{Today: {{}}}}")
         (problem,) = caught.value.problems
         assert "scenario" in problem.path + problem.problem
+
+
+def test_refit_keeps_a_typed_share() -> None:
+    fitted = MAP + "segments:\n  shop:\n    share: 0.5\n  private:\n    share: 0.5\n"
+    merged = merge_map(fitted, fitted.replace("0.5", "３０％", 1), fitted)
+    assert [each.share for each in parse_journey(merged.text).segments.values()] == [0.3, 0.7]

@@ -47,6 +47,7 @@ from journeysim.journey.yaml.inner_map import (
 from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.journey.yaml.spelling import choose_like, respell_text
+from journeysim.journey.yaml.typed_text import respell_signs
 
 _ATOMIC_KEYS = frozenset(
     {"hours", "per_hour", "service", "service_time", "wrap_up", *StaffGroup.list_keys("roster")}
@@ -421,6 +422,10 @@ def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
     return replace(root, entries={**root.entries, "arrivals": arrivals})
 
 
+def _read_share(written: object) -> float:
+    return float(parse_percentage(respell_signs(str(written))))
+
+
 def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str]) -> MapEntry:
     """Rescale the shares of customers in one section of a journey map so that they sum to 1.
 
@@ -437,7 +442,7 @@ def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str])
     new_shares = {key: dict[str, float]() for key in free}
     for segment in segments or [""]:
         current = {
-            key: float(parse_percentage(share.get(segment, 0) if isinstance(share, dict) else share))
+            key: _read_share(share.get(segment, 0) if isinstance(share, dict) else share)
             for key, share in shares.items()
         }
         total, remaining = (

@@ -37,7 +37,7 @@ from journeysim.journey.yaml.scalars import (
     parse_time,
     union_tag,
 )
-from journeysim.journey.yaml.typed_text import EARLY_HOUR, NOON_MIN
+from journeysim.journey.yaml.typed_text import EARLY_HOUR, NOON_MIN, has_doubtful_time
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
 from journeysim.utils.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
@@ -478,7 +478,12 @@ def normalise_spans(text: str) -> str | None:
 
 def _suggest_spans(text: str) -> str | None:
     """Return what informal hours probably mean, where ``1:00-5:00`` is an afternoon."""
-    span = parse_time_range(text) if re.fullmatch(r"[\d\W]+", text) else None
+    span = parse_time_range(text)
+    if span and not re.fullmatch(r"[\d\W]+", text):
+        start, end = span
+        if has_doubtful_time(text) and (end - start) % MINUTES_PER_DAY > NOON_MIN:
+            return format_span((start, end + NOON_MIN if end <= NOON_MIN else end - NOON_MIN))
+        return normalise_spans(text)
     if span and EARLY_HOUR.match(text) and span[0] < span[1] < NOON_MIN:
         return format_span((span[0] + NOON_MIN, span[1] + NOON_MIN))
     return (suggest_daytime([span]) if span else None) or normalise_spans(text)

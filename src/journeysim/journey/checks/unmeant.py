@@ -33,11 +33,17 @@ def warn_of_unmeant_values(journey: Journey) -> Iterator[Problem]:
 def warn_of_points_in_amounts(document: Document) -> Iterator[Problem]:
     """Yield a warning for each amount such as ``90.000`` in a map or a scenario."""
     for loc, mark in document.marks.items():
-        number = POINT_IN_THOUSANDS.search(respell_signs(mark.typed)) if mark.typed else None
-        if number and MONEY_KEY.search(get_last_key(loc)) and get_nested(document.data, loc) is not None:
-            problem = lazy_format("the point marks decimals, so this amount is {:g}", float(number[0]))
-            hint = lazy_format("did you mean {}?", number.string.replace(".", ""))
-            yield make_problem(document, loc, problem, mark.typed, hint)
+        if mark.typed and get_nested(document.data, loc) is not None:
+            for each in warn_of_point_in_amount(get_last_key(loc), mark.typed, document.file):
+                yield make_problem(document, loc, each.problem, each.found, each.hint)
+
+
+def warn_of_point_in_amount(path: str, typed: str, origin: str) -> Iterator[Problem]:
+    """Yield a warning if the text that was typed for a key is an amount such as ``90.000``."""
+    if MONEY_KEY.search(path) and (number := POINT_IN_THOUSANDS.search(respell_signs(typed))):
+        problem = lazy_format("the point marks decimals, so this amount is {:g}", float(number[0]))
+        hint = lazy_format("did you mean {}?", number.string.replace(".", ""))
+        yield Problem(origin, 0, 0, "", problem, typed, hint)
 
 
 def _warn_of_long_days(document: Document) -> Iterator[Problem]:

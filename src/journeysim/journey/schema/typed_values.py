@@ -19,6 +19,7 @@ from journeysim.journey.schema.demand import Arrivals, LatenessDistribution
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import get_entry_type, get_type_fields
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.other_forms import ARRIVAL_RATE
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import Queue, RoutingRule, Touchpoint
@@ -179,6 +180,8 @@ class _Speller:
         if key == "remove" and _find_kind(self.model, loc) is _PATHS:
             plain = self._respell_path(text, loc)
             return text if plain == text else self._record(text, plain, loc)
+        if re.fullmatch(ARRIVAL_RATE, text):
+            return text  # the schema reads any digits here, and run ids depend on the spelling
         plain = respell(text, neighbours)
         if MONEY_KEY.search(key):
             number, unit = split_amount(plain)

@@ -40,6 +40,9 @@ _TIME = re.compile(
 )
 _ON_EITHER_CLOCK = re.compile(r"([1-9]|1[01]):\d\d")
 _ON_24_HOUR_CLOCK = re.compile(r"(00?|1[3-9]|2\d):\d\d")
+_SAYS_PM = re.compile("(?i)p|下午|傍晚|晚上|午後|오후")
+_COULD_SHARE_PM = re.compile(r"(0[1-9]|12):\d\d")
+_BY_DAY_OR_NIGHT = re.compile(r"((上午|早上) ?12|晚上 ?0?[0-5])(?!\d)")
 _AMOUNT = re.compile(r"([-+]?)([^-+\d\s]*) ?([-+]?\d+(?:\.\d+)?) ?([^\d\s]*)")
 
 
@@ -82,9 +85,11 @@ def _read_time(time: str) -> int:
 
 
 def _is_in_doubt(times: Sequence[str], place: int) -> bool:
-    """Return whether one of a sequence of times, such as 5:00 after 9:00, may well mean the afternoon."""
+    """Return whether one of a sequence of times, such as 5:00 after 9:00, may well be twelve hours out."""
+    if place and _SAYS_PM.search(times[place - 1]) and _COULD_SHARE_PM.fullmatch(times[place]):
+        return _read_time(times[place]) < _read_time(times[place - 1]) < _read_time(times[place]) + NOON_MIN
     if not _ON_EITHER_CLOCK.fullmatch(times[place]):
-        return False
+        return _BY_DAY_OR_NIGHT.match(times[place]) is not None
     morning = _read_time(times[place])
     afternoon = morning + NOON_MIN
     previous = _read_time(times[place - 1]) if place else -1
@@ -94,6 +99,12 @@ def _is_in_doubt(times: Sequence[str], place: int) -> bool:
         return False
     shares_pm = any(_read_time(following) > afternoon for following in times[place + 1 : place + 2])
     return shares_pm or EARLY_HOUR.match(times[place]) is not None
+
+
+def has_doubtful_time(text: str) -> bool:
+    """Return whether any of the times in a text may well be twelve hours out."""
+    times = _TIME.findall(respell_signs(text))
+    return any(_is_in_doubt(times, place) for place in range(len(times)))
 
 
 def split_amount(text: str) -> tuple[str, str]:
