@@ -1,0 +1,92 @@
+"""Closures and answers in a bank whose branches have different maps."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from tests.support.branch.days import changed
+from tests.support.market.small_markets import make_scenario
+
+from journeysim.answer import Terms, phrase_findings
+from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.finished_run import run
+from journeysim.answer.tables.funnel import build_funnels
+from journeysim.scenario.scenario import Scenario
+
+pytestmark = pytest.mark.usefixtures("once_without_long_horizon")
+
+BRANCH = {
+    "journey": "Branch",
+    "hours": {"mon-tue": "09:00-11:00"},
+    "arrivals": {"per_hour": 200},
+    "margin_per_year": 300,
+    "segments": {"regular": {"share": 0.8}, "vip": {"share": 0.2}},
+    "needs": {"cash": {"share": 1, "start": "counter"}},
+    "staff": {"tellers": {"count": 3, "cost_per_hour": 20}},
+    "touchpoints": {"counter": {"service_time": "5 s", "served_by": "tellers"}},
+}
+"""A branch with 400 visits a day."""
+CLOSE_A = {"branches.A.arrivals.volume_factor": 0}
+
+
+def make_bank(changes: dict[str, Any], **maps: dict[str, Any]) -> Scenario:
+    """Build the branches A, B and C, each with its own edits of the map, and one option."""
+    branches = {name: {"customers": 1000, "journey": changed(BRANCH, maps.get(name, {}))} for name in "ABC"}
+    options = {"Today": {}} | ({"Other": {"set": changes}} if changes else {})
+    market = {"customers": 3000, "months": 2, "branches": branches}
+    return make_scenario(options, market, parameter_sampling="central")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("changes", "maps", "branch", "visits"),
+    [
+        ({"branches.B.arrivals.volume_factor": 1.5}, {}, "B", 600 + 320),
+        ({"branches.B.hours.2027-02-04..2028-12-31": "closed"}, {}, "C", 400 + 640 * 8 / 18),
+        ({}, {"B": {"arrivals.volume_factor": 0}}, "C", 400 + 320),
+        ({}, {"A": {"arrivals.appointments": {"per_day": 900, "need": "cash"}}}, "B", 400 + 320),
+    ],
+    ids=["busier", "closes later", "never opened", "appointments"],
+)
+def test_four_in_five_walk_ins_reach_an_open_branch(changes, maps, branch, visits):
+    found = run(make_bank(CLOSE_A | changes, **maps), jobs=1, steps=False)
+    assert found.options[1].by("branch")[branch]["visits_per_day"].mean == pytest.approx(visits, rel=0.04)
+
+
+def test_segment_that_cannot_move_gets_a_warning():
+    no_vips = {"segments.regular.share": 1, "segments.vip.share": 0}
+    assert "vip has a share of 0 at branch B" in str(make_bank(CLOSE_A, B=no_vips).warnings)
+    assert "has a share of 0" not in str(make_bank(CLOSE_A, C=no_vips).warnings)
+
+
+@pytest.mark.parametrize(
+    ("changes", "lines"),
+    [
+        ({"branches.B.staff.tellers.cost_per_hour": 18}, ["the hourly pay of tellers falls by 10%"]),
+        ({"staff.tellers.count": 2}, ["the paid time of tellers falls by 12 hours a week"]),
+        ({"branches.A.staff.tellers.count": 2, "branches.B.staff.tellers.count": 4}, []),
+    ],
+)
+def test_staff_terms_cover_all_branches(changes, lines):
+    scenario = make_bank(changes)
+    found = phrase_findings(find_worse_staff_terms(*scenario.options), Terms.of(scenario))
+    assert [line.partition(";")[0] for line in found] == lines
+
+
+@pytest.mark.slow
+def test_backlog_outcome_and_hours_of_a_later_branch_are_reported():
+    assess = {"service_time": "30 min", "served_by": "clerks", "lane": "back", "without_customer": True}
+    quiet = {"arrivals.per_hour": 4}
+    files = quiet | {
+        "outcomes": {"paid": {"kind": "success"}},
+        "hours": {"mon-tue": "08:00-10:00"},
+        "staff.clerks": {"count": 1},
+        "touchpoints.counter.next": "assess",
+        "touchpoints.assess": assess | {"next": [{"to": "leave", "outcome": "paid"}]},
+    }
+    found = run(make_bank({}, A=quiet, B=files, C=quiet), jobs=1, steps=False)
+    assert [team.groups for team in get_scorecard(found).overloads["Today"]] == [("clerks",)]
+    assert "success: paid" in repr(build_funnels(found, found.options))
+    assert next(iter(found.half_hours.items())) == (8 * 60, "08:00")
