@@ -133,7 +133,6 @@ def test_short_run_agrees_with_a_year_or_says_so(number):
 
 @pytest.mark.slow
 def test_so_does_the_gain_from_customers_who_come_back():
-    """The map has no files, because a delay ahead of an overloaded team is among the model's limits."""
     journey = {
         "journey": "Branch",
         "hours": {"mon-tue": HOURS},

@@ -28,10 +28,9 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.scenario.circumstances import list_circumstances
+from journeysim.scenario.circumstances import is_sweep_without_choice
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.scenario_loader import scenario_from_journey, what_if
-from journeysim.scenario.sweeps import list_sweep_points, list_swept_paths
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.teach.guesses import LEAST_EFFECT_TO_GUESS, write_guesses
 from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile
@@ -125,7 +124,7 @@ def generate_lessons(
                 for option in others
                 if has_same_structure(today.journey, option.journey)
             ]
-            if _is_sweep_without_choice(scenario, others):
+            if is_sweep_without_choice(scenario):
                 lessons.sort(key=_measure_effect, reverse=True)
         lessons = [replace(each, change=describe_option(scenario, each.changed)) for each in lessons]
     if not lessons:
@@ -190,13 +189,6 @@ def build_game_lesson(path: Path, journey: Journey, language: Language | None = 
     except InputError:
         # Some maps cannot be used in a market, such as those with a finite population. Omit the year.
         return parse_lesson(replace(document, data={**written, "market": None}))
-
-
-def _is_sweep_without_choice(scenario: Scenario, others: Sequence[Option]) -> bool:
-    """Return whether the options will form a `Scorecard.curve`, for which a day's lesson has no run."""
-    points = list_sweep_points(scenario)
-    unchosen = list_circumstances(scenario) & points.keys()
-    return len(list_swept_paths(points)) == 1 and all(option.name in unchosen for option in others)
 
 
 def _measure_effect(lesson: Lesson) -> tuple[float, float]:
@@ -288,11 +280,16 @@ def _build_option_lesson(
     results = simulate_lesson(lesson, start_progress(option.name, gettext_noop("days")))
     days = [results.by_seed[seed][0] for seed in SEEDS]
     before, now = fmean(day.today[WAIT] for day in days), fmean(day.changed[WAIT] for day in days)
-    return write_day_screens(lesson, before, now)
+    return write_day_screens(lesson, before, now, of_all_days=False)
 
 
 def write_day_screens(
-    lesson: Lesson, today_wait_min: float, changed_wait_min: float, decimals: int = 1
+    lesson: Lesson,
+    today_wait_min: float,
+    changed_wait_min: float,
+    decimals: int = 1,
+    *,
+    of_all_days: bool = True,
 ) -> Lesson:
     """Return a generated lesson that states the given mean waits and asks about a day typical of them."""
     waits = PairedMetrics({WAIT: today_wait_min}, {WAIT: changed_wait_min})
@@ -305,6 +302,7 @@ def write_day_screens(
     before, now = round(shown.today[pile]), round(shown.changed[pile])
     visitors = sum(shown.changed[each] for each in PILES)
     guesses, right = write_guesses(before, now, visitors)
+    days = _("Over all days") if of_all_days else _("On such days")
     assert lesson.file.show is not None
     of_day = {
         "seed": seed,
@@ -313,7 +311,7 @@ def write_day_screens(
         "guesses": guesses,
         "right": right,
         "reveal": join_sentences(
-            [answer.format(now=f"{now:,}", before=f"{before:,}"), _describe_wait(waits, decimals)]
+            [answer.format(now=f"{now:,}", before=f"{before:,}"), _describe_wait(waits, decimals, days)]
         ),
         "typical": typical,
     }
@@ -363,17 +361,17 @@ def _list_agreeing_days(results: LessonResults, pile: str) -> list[int]:
     return list_days(pile, WAIT) or list_days(pile)
 
 
-def _describe_wait(sides: PairedMetrics, decimals: int) -> str:
-    """Say how the mean wait changes."""
+def _describe_wait(sides: PairedMetrics, decimals: int, days: str) -> str:
+    """Say how the mean wait changes, opening with the ``days`` that it covers."""
     before, now = (
         _("{n} min").format(n=f"{side[WAIT]:,.{decimals}f}") for side in (sides.today, sides.changed)
     )
     sentences = {
-        -1: _("Over all days, the mean wait falls from {before} to {now}."),
-        0: _("Over all days, the mean wait stays at {now}."),
-        1: _("Over all days, the mean wait rises from {before} to {now}."),
+        -1: _("{days}, the mean wait falls from {before} to {now}."),
+        0: _("{days}, the mean wait stays at {now}."),
+        1: _("{days}, the mean wait rises from {before} to {now}."),
     }
-    return sentences[_find_direction(sides, WAIT, decimals)].format(before=before, now=now)
+    return sentences[_find_direction(sides, WAIT, decimals)].format(days=days, before=before, now=now)
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:

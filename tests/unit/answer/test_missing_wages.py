@@ -92,3 +92,8 @@ def test_passed_over_teller_does_not_come_at_no_extra_cost():
 def test_budget_cannot_buy_people_without_a_wage():
     scenario = load({"Floater": {"staff.floaters": FLOATER}, "Teller": TELLER})
     assert len([*_list_scenario_changes(scenario, {})]) == 1
+
+
+def test_wage_of_zero_is_an_entered_cost_under_a_target():
+    run = simulate({"Free": {"staff.floaters": FLOATER | {"cost_per_hour": 0}}, "Teller": TELLER})
+    assert '"Free", the cheapest' in read_verdict(run.ask("mean wait at most 2 min"))

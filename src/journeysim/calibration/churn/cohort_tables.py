@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import compress
 
 import numpy as np
 
@@ -23,6 +24,8 @@ from journeysim.utils.units import BoolArray, FloatArray
 
 _MAX_FIRST_AGE = 30
 """The largest number that can head the first column of ages without a unit."""
+_RATE_ROUNDING = 0.0051
+"""The largest error of a rate that is written in whole percent."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +52,9 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         map(table.has_numbers, columns)
     ):
         return None
+    is_cohort = _flag_cohort_rows(table, names, columns)
+    table.keep_rows(is_cohort)
+    names = [*compress(names, is_cohort)]
     grid = CohortGrid(
         names,
         table.get_cells(about.cohort),
@@ -69,6 +75,26 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         columns,
     )
     return read_grid(table, grid)
+
+
+def _flag_cohort_rows(table: SheetTable, names: Sequence[str], columns: Sequence[int]) -> list[bool]:
+    """Return whether each row is a cohort, and not just another row's counts by age written as rates."""
+    if any(parse_periods([table.header[at] for at in columns], table.options.date_order)):
+        return [True] * len(names)
+    rows = np.array([[parse_number(row[at]) for at in columns] for row in table.rows], np.float64)
+    is_rate = [bool(re.search(f"{RATE_WORDS}|retention|survival", normalise_heading(each))) for each in names]
+    counts = [row for row, rate in zip(rows, is_rate, strict=True) if not rate and row[0] not in (1, 100)]
+    return [
+        not (rate and any(_are_rates_of(row, each) for each in counts))
+        for row, rate in zip(rows, is_rate, strict=True)
+    ]
+
+
+def _are_rates_of(rates: FloatArray, counts: FloatArray) -> bool:
+    """Return whether rates give each count as a share of the first or of the one before, within rounding."""
+    shares = rates[1:] / (100 if (rates > 1).any() else 1)
+    gaps = (np.abs(shares * base - counts[1:]) - _RATE_ROUNDING * base for base in (counts[0], counts[:-1]))
+    return any((each <= 0).any() and not (each > 0).any() for each in gaps)
 
 
 def _find_triangle_cohorts(table: SheetTable, columns: Sequence[int]) -> _CohortColumns:

@@ -161,3 +161,42 @@ def test_best_prefers_a_small_gain_all_year_to_a_large_one_in_december():
     assert result.best == "B"
     assert today.replications < others[0].replications
     assert "average day of the year" in str(result)
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["2027-01-04", "2027-03-22"])
+@pytest.mark.parametrize("delayed", ["apply.next.decide", "decide.next.sign", "ask.next.sign"])
+def test_delay_ahead_of_behind_or_beside_an_overloaded_team_is_no_income(delayed, start):
+    file = {"lane": "back", "without_customer": True, "served_by": "clerks"}
+    ending = {"next": {"to": "sign", "after": "1 day"}}
+    journey = HOLIDAYS | {
+        "arrivals": {"per_day": 40},
+        "needs": {"loan": {"share": 0.5, "start": "apply"}, "card": {"share": 0.5, "start": "ask"}},
+        "outcomes": SIGNING["outcomes"] | {"lent": {"kind": "success", "value": 5000}},
+        "touchpoints": {
+            "apply": STEP | {"next": {"to": "decide"}},
+            "decide": file | {"service_time": {"constant": "1 h"}},
+            "ask": STEP | ending,
+            "sign": STEP | {"outcome": "signed"},
+        },
+        "staff": SIGNING["staff"] | {"clerks": {"count": 1}},
+    }
+    lent = {"next": {"to": "leave", "outcome": "lent"}}
+    journey["touchpoints"]["decide"] |= ending if delayed.startswith("decide") else lent
+    option = {f"touchpoints.{delayed}.after": "14 days"}
+    year = get_scorecard(run(journey, option, start_date=start, replications=3)).year
+    today, later = (each.metrics["value_per_day"].mean for each in year.options.values())
+    assert later == pytest.approx(today)
+
+
+@pytest.mark.slow
+def test_best_tells_its_two_folders_apart(tmp_path):
+    scenario = load(SIGNING, {"staff.tellers.count": 1}, days=1)
+    text = str(best(scenario, "wait_mean_min", jobs=1, out=tmp_path))
+    assert text.count("run saved in") == text.count("new simulations saved in") == 1
+
+
+def test_hint_for_a_missing_market_points_to_the_file():
+    with pytest.raises(journeysim.InputError, match="new file with scenario: NAME and journey: MAP"):
+        load(SIGNING, set={"market.customers": 3000})

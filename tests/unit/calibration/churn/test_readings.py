@@ -134,3 +134,9 @@ def test_rates_that_explain_the_fall_to_their_own_row_belong_to_closing_counts(r
 def test_churn_alone_by_numbered_year_is_by_tenure(read):
     assert read("Year,Churn rate", [1, 2, 3], ["10%"] * 3)[0] == 0.1
     assert read("Year,Cumulative churn", [1, 2, 3], ["10%", "19%", "27.1%"])[0] == 0.1
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_rates_beside_their_counts_are_no_second_cohort(read, form):
+    rates = map(form, [1, 0.9, 0.9, 0.9])
+    assert read("year,customers,retention rate", range(4), [1000, 900, 810, 729], rates)[0] == 0.1
