@@ -5,13 +5,15 @@ from __future__ import annotations
 import re
 
 _COUNTED = re.compile(
-    r"(?P<before> (?:(?:more|fewer|other|typical|open|recorded|simulated|working|calendar|staff) )?)"
+    r"(?:(?P<before> (?:(?:more|fewer|other|typical|open|recorded|simulated|working|calendar|staff) )?)"
     r"(?P<noun>people|branches|(?:minute|hour|day|week|month|year|row|column|customer|employee|teller|visit"
     r"|case|contact|shift|option|replication|simulation|assumption|departure|answer|ticket|tie)s)"
-    r"(?![\w'])(?P<verb> (?:are|were|have|do|join|name|repeat)\b)?"
+    r"|(?P<whole>\*? of 100))(?![\w'])"
+    r"(?P<verb> (?:are|were|have|do|join|name|repeat|give|get|end|finish|succeed|need|return)\b)?"
 )
 _IRREGULAR = {
     "people": "person", "branches": "branch", " are": " is", " were": " was", " have": " has", " do": " does",
+    " finish": " finishes",
 }  # fmt: skip
 _END_OF_RANGE = re.compile(r"(?:\d (?:to|or) |\d[-–/]|[\d.,:])$")
 
@@ -30,6 +32,6 @@ def agree_with_count(before: str, count: str, following: str) -> str:
     match = _COUNTED.match(following)
     if match is None or count.lstrip(" +-\N{MINUS SIGN}") != "1" or _END_OF_RANGE.search(before):
         return following
-    noun = _IRREGULAR.get(match["noun"], match["noun"][:-1])
+    subject = match["whole"] or match["before"] + _IRREGULAR.get(match["noun"], match["noun"][:-1])
     verb = _IRREGULAR.get(match["verb"], f"{match['verb']}s") if match["verb"] else ""
-    return match["before"] + noun + verb + following[match.end() :]
+    return subject + verb + following[match.end() :]
