@@ -37,16 +37,19 @@ def find_solver_gap(staffing: Staffing) -> list[Finding]:
     return [Finding.of("solver_gap", share=Share(staffing.plan.gap))] if staffing.plan.gap else []
 
 
+def list_near_misses(staffing: Staffing, *, of_today: bool) -> Iterator[tuple[str, str, float]]:
+    """Yield the day type, touchpoint and service level of each shortfall that is within the tolerance."""
+    for kind, target, today, proposed in staffing.results():
+        served = today if of_today else proposed
+        if served.mean < target.share and not target.missed_by(served):
+            yield kind.name, target.touchpoint, served.mean
+
+
 def _find_near_misses(staffing: Staffing) -> Iterator[Finding]:
     """Yield where the recommended roster, if there is one, falls short of a target within the tolerance."""
-    if staffing.missed and not staffing.keeps_today:
-        return
-    for kind, target, today, proposed in staffing.results():
-        share = today.mean if staffing.keeps_today else proposed.mean
-        if share < target.share:
-            yield Finding.of(
-                "near_miss", place=_find_place(staffing, kind.name, target.touchpoint), share=share
-            )
+    if staffing.keeps_today or not staffing.missed:
+        for kind, name, share in list_near_misses(staffing, of_today=staffing.keeps_today):
+            yield Finding.of("near_miss", place=_find_place(staffing, kind, name), share=share)
 
 
 def _find_cost(

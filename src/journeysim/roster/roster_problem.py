@@ -40,6 +40,7 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
+from journeysim.roster.findings import list_near_misses
 from journeysim.roster.shifts import (
     SATURDAY,
     SHIFTS_FOUND,
@@ -448,11 +449,7 @@ class Staffing(PlottedResult, HintsAtNames):
 
         Each is given as (day type, touchpoint, service level).
         """
-        return tuple(
-            (kind.name, target.touchpoint, proposed.mean)
-            for kind, target, _, proposed in self.results()
-            if proposed.mean < target.share and not target.missed_by(proposed)
-        )
+        return tuple(list_near_misses(self, of_today=False))
 
     @property
     def missed_today(self) -> tuple[tuple[str, str], ...]:

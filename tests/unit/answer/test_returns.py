@@ -7,9 +7,10 @@ import journeysim
 from journeysim.answer.decision.changes import compare_definitions
 from journeysim.answer.decision.unfelt_times import iter_delays
 from journeysim.answer.estimates.lost_work import _compute_weekly_work
+from journeysim.answer.recommendation import list_map_warnings
 from journeysim.answer.wording.settings import describe_new_value, name_setting
-from journeysim.calibration.validation.backtest import _remove_returns
 from journeysim.explore.delays import change_delays, list_delays
+from journeysim.journey.schema.recorded_days import build_replay_journey
 from journeysim.search.parameters import Perturbation, PerturbationMode
 from journeysim.search.perturbations import _list_delays, _list_route_shares
 
@@ -106,8 +107,24 @@ def test_changed_rule_after_a_setback_is_named_by_its_target(load):
     assert [each.facts["to"] for each in compare_definitions(scenario, *scenario.options)] == ["counter"]
 
 
-def test_backtest_adds_no_returns_to_those_in_the_log(load):
-    replayed = _remove_returns(load(if_abandoned=HALF_RETURN).baseline_option.journey)
+@pytest.fixture
+def log(tmp_path):
+    (tmp_path / "log.csv").write_text("arrived\n2027-03-01 09:10:00\n2027-03-02 10:20:00\n")
+    return {"arrivals": {"from_log": {"file": "log.csv", "time": "arrived"}}}
+
+
+def test_answer_says_when_the_baseline_adds_returns_to_records(load, log):
+    def warns(*args, **keys):
+        return any("twice" in each for each in list_map_warnings(load(*args, **keys)))
+
+    assert warns(sections=log, if_abandoned=HALF_RETURN)
+    assert not warns(if_abandoned=HALF_RETURN)
+    assert not warns({ROUTE: HALF_RETURN}, sections=log)
+
+
+def test_backtest_and_review_add_no_returns_to_those_in_the_log(load, log):
+    journey = load(sections=log, if_abandoned=HALF_RETURN).baseline_option.journey
+    replayed = build_replay_journey(journey, journey.arrivals.recorded, {})
     assert {(rule.to, rule.after) for rule in replayed.touchpoints["counter"].rules} == {("leave", None)}
 
 

@@ -18,7 +18,7 @@ from journeysim.journey.schema.demand import ArrivalLogFile, Arrivals, RecordedA
 from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, RosterTable, StaffGroup
-from journeysim.journey.schema.touchpoints import Touchpoint
+from journeysim.journey.schema.touchpoints import LEAVE, SETBACK_KEYS, RoutingRule, Touchpoint
 from journeysim.journey.yaml.document import Document, get_nested
 
 RECORDED_KEY = "recorded"
@@ -110,7 +110,7 @@ def build_replay_journey(
 
     Parameters
     ----------
-    arrivals : all customers who arrived, including those with appointments, which are not sampled again.
+    arrivals : all customers who arrived. Appointments and returns after a setback are not sampled again.
     rosters : rosters by staff group and date. Groups that are not listed keep their own.
     service_factor : multiplier on all service times.
     """
@@ -125,7 +125,7 @@ def build_replay_journey(
         roster._table = RosterTable(None, by_date)
         without = dict.fromkeys(("shifts", "people", "more", "absent"))
         staff[name] = staff[name].model_copy(update={"count": roster, **without})
-    touchpoints = journey.touchpoints
+    touchpoints = _remove_returns(journey).touchpoints
     if service_factor != 1:
         written = journey.document.data["touchpoints"]
         touchpoints = {
@@ -133,6 +133,21 @@ def build_replay_journey(
             for name, touchpoint in touchpoints.items()
         }
     return journey.with_sections(arrivals=section, staff=staff, touchpoints=touchpoints)
+
+
+def _remove_returns(journey: Journey) -> Journey:
+    """Return a map in which nobody comes back later after a setback, since a log already has those visits."""
+
+    def end_visit(rule: RoutingRule) -> RoutingRule:
+        leaving = RoutingRule.model_construct(to=LEAVE, when=rule.when, probability=rule.probability)
+        return rule if rule.after is None else leaving
+
+    points = {}
+    for name, point in journey.touchpoints.items():
+        routes = {key: point.get_rules(key) for key in SETBACK_KEYS}
+        ended = {key: tuple(map(end_visit, rules)) for key, rules in routes.items()}
+        points[name] = point if ended == routes else point.model_copy(update=ended)
+    return journey.with_sections(touchpoints=points)
 
 
 def _scale_service(touchpoint: Touchpoint, written: dict[str, Any], factor: float) -> Touchpoint:
