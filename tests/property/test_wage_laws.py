@@ -12,6 +12,7 @@ from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
 from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_weekly_paid_hours
+from journeysim.journey.checks.duties import list_daily_work
 from journeysim.running.execution import Execution
 from journeysim.running.older_runs import restore_former_rules
 
@@ -178,3 +179,11 @@ def test_an_older_run_paid_only_its_rosters():
     assert "paid in full" not in str(scenario.warnings)
     rerun = Execution().prepared(scenario)
     assert compute_weekly_paid_hours(rerun.options[1].journey, DAYS[:7]) == {"tellers": 56.5}
+
+
+@pytest.mark.parametrize("closed", ["2027-01-06", "2027-01-04..2027-01-15", "2027-03-03"])
+def test_a_closed_date_leaves_the_shifts_of_other_weeks_alone(closed):
+    hours = {"mon-fri": ALL_DAY, closed: "closed"}
+    journey = journeysim.load_journey(make_map({"people": {"Anna": 20}}, hours))
+    (work,) = list_daily_work(journey, "tellers", date(2027, 2, 1))
+    assert sum(end - start for start, end in work.spans) == 4 * 60

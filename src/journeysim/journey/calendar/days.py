@@ -149,7 +149,15 @@ class Calendar:
     @cached_property
     def open_weekdays(self) -> list[date]:
         """One example date for each weekday on which the branch is open."""
-        return [day for day in REFERENCE_WEEK if get_value_for_date(self._hours.lines, self, day) is not None]
+        return list(filter(None, map(self._find_open_example, REFERENCE_WEEK)))
+
+    def _find_open_example(self, day: date) -> date | None:
+        """Return an open date itself, or else a later one if its weekday is open for most of the year."""
+        if get_value_for_date(self._hours.lines, self, day) is not None:
+            return day
+        later = [day + timedelta(weeks=number) for number in range(1, 51)]
+        opened = [each for each in later if get_value_for_date(self._hours.lines, self, each) is not None]
+        return opened[0] if 2 * len(opened) > len(later) else None
 
     def is_known(self, term: str) -> bool:
         """Return whether a day selector such as ``mon-fri`` is recognised.

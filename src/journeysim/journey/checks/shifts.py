@@ -32,7 +32,8 @@ def warn_of_cut_shifts(checker: MapChecker) -> None:
     """Warn about each shift of which a part is lost because the branch is closed."""
     journey, calendar = checker.journey, checker.journey.calendar
     own, dates = list_groups_with_own_shifts(journey), calendar.sample(journey.day_keys)
-    closed = [day for day in REFERENCE_WEEK if day not in calendar.open_weekdays]
+    opened = {day.weekday() for day in calendar.open_weekdays}
+    closed = [day for day in REFERENCE_WEEK if day.weekday() not in opened]
     for group_name, group in journey.staff.items():
         for name, shift in (group.shifts or {}).items():
             loc: Loc = ("staff", group_name, "shifts", name)
