@@ -20,6 +20,7 @@ from journeysim.journey.checks.attendance import estimate_attendance
 from journeysim.journey.checks.closed_dates import mark_closed_dates
 from journeysim.journey.checks.workload import find_overloads as find_planned_overloads
 from journeysim.journey.schema.model import Journey
+from journeysim.scenario.scenario import Option
 
 DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_CLOSE, DAYS_TO_RESOLUTION, "turnaround_days_mean")
 _MIN_GROWTH = 0.02
@@ -56,6 +57,16 @@ def find_overloads(option: OptionResult, journey: Journey, days: Sequence[OpenDa
     return (team for team in find_teams(option, journey, days) if team.is_overloaded)
 
 
+def find_bank_teams(option: OptionResult, definition: Option) -> list[Team]:
+    """Return the teams of all our branches. Those with the same steps share a backlog, and count once."""
+    teams: dict[tuple[str, ...], Team] = {}
+    for journey in {id(each): each for each in definition.branch_maps}.values():
+        for team in find_teams(option, journey, definition.days):
+            known = teams.get(team.steps, team)
+            teams[team.steps] = max(known, team, key=lambda each: (each.is_overloaded, each.excess))
+    return [*teams.values()]
+
+
 def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
     """Yield the teams that work on files during the simulated ``days``."""
     work = option.by("work")
@@ -75,6 +86,11 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
         is_saturated = at_work >= _SATURATED or (may_never_rest and bool(_find_planned_load(journey, steps)))
         is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not at_work < _BUSY
         is_growing = growth > _MIN_GROWTH * done and (is_certain or is_saturated or not done)
+        # One branch's clearing can hide another's growth. A branch's own figure covers all its steps, so
+        # beside other steps it only stands in for a hidden overload that the map confirms.
+        in_branches, has_all_files = _sum_branch_growth(option, journey, groups), len(steps) == len(work)
+        if in_branches and (has_all_files or (not is_growing and _find_planned_load(journey, steps))):
+            growth, is_growing = max(growth, in_branches), True
         is_stuck = is_saturated and growth > -_MIN_GROWTH * done and backlog > done
         load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
         peak = work[steps[0]].get("backlog_peak_day")
@@ -96,15 +112,27 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
         )
 
 
+def _sum_branch_growth(option: OptionResult, journey: Journey, groups: Sequence[str]) -> float:
+    """Return the daily growth of the backlogs that grow, at the branches where some groups are never idle."""
+    total = 0.0
+    for branch, metrics in option.by("branch").items():
+        growth = metrics[BACKLOG_GROWTH].mean if BACKLOG_GROWTH in metrics else 0.0
+        if growth > 0 and growth > _MIN_GROWTH * metrics["files_per_day"].mean:
+            _, at_work = _measure_busy_shares(option, journey, groups, f"{branch}: ")
+            total += growth if at_work >= _SATURATED else 0.0
+    return total
+
+
 def _measure_busy_shares(
-    option: OptionResult, journey: Journey, groups: Sequence[str]
+    option: OptionResult, journey: Journey, groups: Sequence[str], prefix: str = ""
 ) -> tuple[float, float]:
     """Return the highest busy share of some groups' rostered time, and of their expected time at work."""
     rostered, at_work = [], []
     for name, metrics in option.by("staff").items():
         # With several branches, a group's name follows that of its branch.
         group = name if name in groups else name.partition(": ")[2]
-        if group in groups and not math.isnan(share := metrics["utilisation"].mean):
+        is_member = group in groups and name.startswith(prefix)
+        if is_member and not math.isnan(share := metrics["utilisation"].mean):
             rostered.append(share)
             at_work.append(share / (estimate_attendance(journey, group) or 1.0))
     return max(rostered, default=math.nan), max(at_work, default=math.nan)
