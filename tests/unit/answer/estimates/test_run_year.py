@@ -200,3 +200,24 @@ def test_best_tells_its_two_folders_apart(tmp_path):
 def test_hint_for_a_missing_market_points_to_the_file():
     with pytest.raises(journeysim.InputError, match="new file with scenario: NAME and journey: MAP"):
         load(SIGNING, set={"market.customers": 3000})
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("delayed", "clerks", "is_noted"),
+    [("apply.next.decide", 1, True), ("decide.next.sign", 1, False), ("apply.next.decide", 4, False)],
+)
+def test_answer_says_what_a_growing_backlog_distorts(delayed, clerks, is_noted):
+    file = {"lane": "back", "without_customer": True, "served_by": "clerks", "service_time": "2 h"}
+    points = {
+        "apply": STEP
+        | {"failure_rate": 0.1, "if_failed": "leave", "next": {"to": "decide", "after": "1 day"}},
+        "decide": file | {"next": {"to": "sign", "after": "1 day"}},
+        "sign": STEP | {"outcome": "signed"},
+    }
+    journey = HOLIDAYS | {"touchpoints": points, "staff": SIGNING["staff"] | {"clerks": {"count": clerks}}}
+    result = run(journey, {f"touchpoints.{delayed}.after": "14 days"}, replications=3)
+    usual, asked = (" ".join(str(each).split()) for each in (result, result.ask("cases never served")))
+    assert ("can be far off" in usual) == is_noted
+    assert ("far too high" in asked) == (clerks == 1)

@@ -64,6 +64,12 @@ def test_delay_is_noted_only_without_patience_and_acceptable_wait():
     assert note.path == "touchpoints.talk.next[2].after"
 
 
+def test_coming_back_tomorrow_is_no_delay_without_effect():
+    back = [{"to": "talk", "after": "1 day", "probability": 0.5}, "leave"]
+    changes = {"touchpoints.talk.failure_rate": 0.1, "touchpoints.talk.if_failed": back}
+    assert not note_cost_free_delays(mortgage(changes))
+
+
 def test_need_that_never_reaches_outcome_is_not_tracked():
     rules = mortgage().to_dict()["touchpoints"]["talk"]["next"]
     journey = mortgage(
