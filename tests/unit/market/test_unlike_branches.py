@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from math import nan
 from typing import Any
 
 import pytest
@@ -10,10 +11,16 @@ from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer import Terms, phrase_findings
 from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
+from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.decision.unfelt_times import find_unfelt_times
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.finished_run import run
 from journeysim.answer.tables.funnel import build_funnels
+from journeysim.errors import InputError
+from journeysim.report.drawing.content import build_drawing_content
 from journeysim.scenario.scenario import Scenario
+from journeysim.search.branches import BranchGains, BranchRanking
+from journeysim.statistics import Estimate
 
 pytestmark = pytest.mark.usefixtures("once_without_long_horizon")
 
@@ -90,3 +97,40 @@ def test_backlog_outcome_and_hours_of_a_later_branch_are_reported():
     assert [team.groups for team in get_scorecard(found).overloads["Today"]] == [("clerks",)]
     assert "success: paid" in repr(build_funnels(found, found.options))
     assert next(iter(found.half_hours.items())) == (8 * 60, "08:00")
+
+
+@pytest.mark.slow
+def test_costs_and_findings_cover_a_later_branch():
+    kiosk = {"hours": {"mon": "09:00-11:00"}, "arrivals.per_hour": 2}
+    loans = {
+        "arrivals.per_hour": 10,
+        "outcomes": {"paid": {"kind": "success"}},
+        "touchpoints.counter.next": [{"to": "sign", "after": "7 days", "name": "post"}],
+        "touchpoints.sign": {"service_time": "1 min", "next": [{"to": "leave", "outcome": "paid"}]},
+    }
+    changes = {
+        "branches.B.touchpoints.counter.cost": 1000,
+        "branches.B.touchpoints.counter.next.post.after": "1 day",
+        "branches.B.staff.tellers.count": 4,
+    }
+    bank = make_bank(changes, A=kiosk, B=loans, C=kiosk)
+    card = get_scorecard(run(bank, jobs=1, steps=False))
+    [option] = card.others
+    assert card.compute_extra_cost(option) == pytest.approx(1000 * 40 * 52.2, rel=0.1)
+    assert card.changes_roster(option)
+    with pytest.raises(InputError, match="run this map alone"):
+        build_drawing_content(bank.baseline_option.journey, card.run)
+    assert [each.kind for each in find_unfelt_times(card, [option])] == ["delay_not_felt"]
+
+
+@pytest.mark.parametrize(("where", "kind"), [("branches.A.", "setting"), ("", "more_staff")])
+def test_headcount_without_a_branch_holds_for_all(where, kind):
+    bank = make_bank({f"{where}staff.tellers.count": 4})
+    assert [each.kind for each in compare_definitions(bank, *bank.options)] == [kind]
+
+
+def test_ranked_gain_without_an_interval_is_no_clear_help():
+    branch = BranchGains("A", 1.0, None, {"Shorter": Estimate(-5.0, nan, nan, 3)}, {"Shorter": 0.0})
+    text = str(BranchRanking("Hours", 10, (branch,)))
+    assert "does not clearly help" in text
+    assert "nan" not in text
