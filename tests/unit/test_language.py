@@ -359,6 +359,8 @@ def test_chinese_does_not_call_every_success_a_sale() -> None:
     [
         ("{} months", [1], "1 month"),
         ("{} months", [11], "11 months"),
+        ("*{}* of 100 give up", [1], "*1* of 100 gives up"),
+        ("{} of 100 finish", [1], "1 of 100 finishes"),
         ("{:.1f} months", [1], "1.0 months"),
         ("{:,} customers on {} typical days", [1001, 1], "1,001 customers on 1 typical day"),
         ("only {} days are open", [1], "only 1 day is open"),

@@ -33,7 +33,12 @@ from journeysim.language import Language, _, get_language, join_sentences, lazy_
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
 from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
-from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, get_drawn_branch
+from journeysim.report.drawing.sample import (
+    choose_drawn_run,
+    describe_replay,
+    get_drawn_branch,
+    select_largest_branch,
+)
 from journeysim.report.drawing.saved_steps import WITHDRAWN
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.flow import classify_cause
@@ -154,7 +159,8 @@ def _film_same_run(run: Run, option: str) -> dict[str, Any] | None:
 def check_names(scenario: Scenario, option: str | None, need: str | None) -> None:
     """Raise `InputError` if a scenario has no such option or need."""
     choose_options(scenario, option, None)
-    if need not in (None, *(needs := [*scenario.baseline_option.journey.needs])):
+    needs = [*select_largest_branch(scenario, scenario.baseline_option).journey.needs]
+    if need not in (None, *needs):
         hint = suggest_name(str(need), needs) or lazy_format("for example {}", needs[0])
         raise InputError.at("need", "a need of the map is required", str(need), hint)
 

@@ -157,12 +157,29 @@ def has_income(option: Option) -> bool:
 
 @cache_by_identity(maxsize=256)
 def _is_untypical(option: Option, baseline: Option) -> bool:
+    if baseline.year and baseline.journey.arrivals.recorded:
+        return _is_log_untypical(option, baseline)
     year = list_year_days(option, baseline)
     if not year or has_short_roster(option, baseline):
         return False
     if len(baseline.days) == count_days_to_simulate(baseline):
         return False
     return any(_check_days(option, baseline, _DaySample(list_run_days(option, baseline), year)))
+
+
+def _is_log_untypical(option: Option, baseline: Option) -> bool:
+    """Return whether an option acts on another share of a log's days than of a year's."""
+    run = list_run_days(option, baseline)
+    changed = set(select_changed_days(option, baseline, run))
+    if not changed or baseline.days[-1].number > (1 - _TOLERANCE) * 365:
+        return False
+    if {*list_dated_terms(option.journey)} - {*list_dated_terms(baseline.journey)}:
+        return len(changed) < len(run)
+    weekday_shares = [
+        np.mean([day in changed for day in run if day.weekday() == weekday])
+        for weekday in {day.weekday() for day in run}
+    ]
+    return not np.isclose(len(changed) / len(run), np.mean(weekday_shares), rtol=_TOLERANCE)
 
 
 def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator[bool]:

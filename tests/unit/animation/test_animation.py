@@ -294,7 +294,7 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     html = LessonPage(load_lessons(tmp_path / "permits.yaml")).build_document().render_html()
     (tmp_path / "lesson.html").write_text(html, encoding="utf-8")
     page = show((tmp_path / "lesson.html").as_uri())
-    assert re.match(r"Fast\. Today \d+ of 100 give up on the way", page.locator("#message").inner_text())
+    assert re.match(r"Fast\. Today \d+ of 100 gives? up on the way", page.locator("#message").inner_text())
     assert (
         page.locator("#change").inner_text()
         == "Delay from Apply to Collect {it} shortened from 6 days to 1 day."

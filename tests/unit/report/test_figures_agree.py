@@ -11,9 +11,11 @@ from journeysim.answer.metric_columns import MetricColumn, format_estimate_cells
 from journeysim.answer.short.accounts import build_account
 from journeysim.report.drawing import build_slide
 from journeysim.report.html.chain import build_chain
+from journeysim.report.html.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Estimate
 from journeysim.teach.generated_lessons import generate_lessons
+from journeysim.teach.option_changes import describe_option
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.InputWarning")]
 
@@ -119,3 +121,22 @@ def test_slide_calls_only_the_answers_option_a_trade_off(mortgage):
 def test_only_whole_customers_are_rounded_towards_the_gain(margin, text):
     today, option = (Estimate(mean, mean - margin, mean + margin, 4) for mean in (100.6, 101.4))
     assert format_estimate_cells(MetricColumn("customers", ""), [option], [{"customers": today}]) == [text]
+
+
+def test_first_page_and_lesson_give_the_dates_of_a_temporary_change():
+    result = simulate("""
+scenario: Help
+start_date: 2027-01-04
+journey:
+  journey: Branch
+  arrivals: 5 per day
+  staff: {tellers: 1}
+  touchpoints: {counter: {served_by: tellers, service_time: 5 min}}
+market: {months: 1, customers: 200}
+options:
+  Today: {}
+  Help: {staff.tellers.count: +1, period: {from: 2027-01-11, until: 2027-01-15}}
+""")
+    expected = "Tellers raised from 1 to 2; only from 2027-01-11 until 2027-01-15."
+    assert build_first_page(result).options[0].changes == expected
+    assert describe_option(result.scenario, result.scenario.options[1]) == expected

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from typing import Final, Literal
 
@@ -21,6 +21,7 @@ from journeysim.branch.model.day_plan import plan_day
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import get_required_break_min
 from journeysim.scenario.scenario import Option
+from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import HALF_HOUR_MIN, format_end_time, format_time, to_ticks
 
 _TURNED_AWAY = "rejected_fraction"
@@ -165,15 +166,34 @@ def _find_worse_hours(card: Scorecard, option: OptionResult) -> list[Finding]:
 
 def find_worse_staff_terms(before: Option, after: Option) -> tuple[Finding, ...]:
     """Return the ways in which an option cuts the pay, hours or breaks of staff."""
-    cuts = [*_find_pay_cuts(before.journey, after.journey)]
-    usual, now = (_compute_weekly_hours(option.journey, before.days[0].date) for option in (before, after))
+    cuts = _find_in_branches(_find_pay_cuts, before, after)
+    usual, now = (_sum_weekly_hours(option.branch_maps, before.days[0].date) for option in (before, after))
     cuts += [
         Finding.of("fewer_paid_hours", group=Key(group), n=Count(fewer))
         for group, hours in usual.items()
         if (fewer := round(hours - now.get(group, 0.0))) > 0 and not after.passes
     ]
     last = (Finding.of("turnover_not_modelled", line=cut) for cut in cuts[-1:])
-    return (*cuts[:-1], *last, *_find_shorter_breaks(before.journey, after.journey))
+    return (*cuts[:-1], *last, *_find_in_branches(_find_shorter_breaks, before, after))
+
+
+def _find_in_branches(
+    find: Callable[[Journey, Journey], Iterator[Finding]], before: Option, after: Option
+) -> list[Finding]:
+    """Compare the two maps of each of our branches, and return the distinct findings."""
+    found: list[Finding] = []
+    for maps in zip(before.branch_maps, after.branch_maps, strict=True):
+        found += [each for each in find(*maps) if each not in found]
+    return found
+
+
+def _sum_weekly_hours(maps: list[Journey], first: date) -> dict[str, float]:
+    """Return each group's paid hours per week over all branches, so that a transfer is no cut."""
+    total: dict[str, float] = {}
+    for journey in maps:
+        for group, hours in _compute_weekly_hours(journey, first).items():
+            total[group] = total.get(group, 0.0) + hours
+    return total
 
 
 def _list_human_groups(journey: Journey) -> list[str]:
@@ -191,6 +211,7 @@ def _find_pay_cuts(before: Journey, after: Journey) -> Iterator[Finding]:
     return (Finding.of("pay_cut", groups=tuple(names), less=Share(cut)) for cut, names in groups.items())
 
 
+@cache_by_identity(maxsize=64, by_value=["first"])
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
     """Return the hours per week for which each group of employees is paid."""
     plans = [plan_day(journey, first + timedelta(days=number)) for number in range(7 * _ROSTER_WEEKS)]

@@ -7,15 +7,22 @@ from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from journeysim.answer.decision.records import Count, Finding, Key, Share
-from journeysim.answer.estimates.backlogs import find_teams
+from journeysim.answer.estimates.backlogs import find_bank_teams
 from journeysim.answer.estimates.comparison import (
     SATISFIED_CUSTOMERS,
     SUCCESS_RATE,
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.year import differs_over_year
+from journeysim.branch.cases.warm_up import count_warm_up_days
+from journeysim.branch.demand.demand_shift import is_accepting_customers
+from journeysim.journey.checks.outcomes import can_succeed_later_without, list_delays_ahead
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.scenario.scenario import Scenario, list_journeys
+from journeysim.market.projection.case_money import changes_near_npv_end, has_case_money
+from journeysim.market.settings import MarketBranch
+from journeysim.scenario.scenario import Option, Scenario, list_journeys
 
 _MIN_PEAK_DAYS, _MIN_PEAK_FILES = 2, 5
 """Assumption: a backlog of under 2 days' work, or of under 5 files, is ordinary fluctuation."""
@@ -45,8 +52,7 @@ def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> I
 
 def find_slow_teams(card: Scorecard) -> list[Finding]:
     """Return the baseline's bottlenecks in the back office: lasting backlogs, and then passing ones."""
-    definition = card.run.scenario.baseline_option
-    teams = find_teams(card.baseline, definition.journey, definition.days)
+    teams = find_bank_teams(card.baseline, card.run.scenario.baseline_option)
     passing = _find_peaks(card, card.baseline)
     lasting = [
         Finding.of(
@@ -101,6 +107,57 @@ def find_shared_staff(scenario: Scenario) -> list[Finding]:
     return [Finding.of("free_interruptions", team=tuple(map(Key, shared)))] if shared else []
 
 
+def find_market_case_limits(card: Scorecard) -> Iterator[Finding]:
+    """Yield the options whose open cases a market cannot set on the first day, hand over or value."""
+    for option in card.others:
+        before, after = card.get_definition_pair(option)
+        if before.market is None or after.market is None:
+            return
+        pairs = after.branches_beside(before)
+        if any(_changes_backlog(usual.journey, own.journey) for usual, own in pairs):
+            yield Finding.of("backlog_ignored", option=option.name)
+        if after.branches > 1 and any(_strands_cases(*pair, before) for pair in pairs):
+            yield Finding.of("cases_stranded", option=option.name)
+        markets = before.market, after.market
+        if card.has_npv(option) and any(map(has_case_money, markets)):
+            is_growing = any(map(card.has_growing_backlog, (card.baseline, option)))
+            if is_growing or any(map(changes_near_npv_end, markets)):
+                yield Finding.of("open_cases_unsteady", option=option.name)
+
+
+def find_unsettled_years(card: Scorecard) -> Iterator[Finding]:
+    """Yield the options whose yearly gain depends on cases that an overloaded team will never reach."""
+    if not card.has_market and differs_over_year(card.run.scenario, SUCCESS_RATE):
+        usual = _list_credited_delays(card, card.baseline)
+        for option in card.others:
+            if _list_credited_delays(card, option) != usual:
+                yield Finding.of("delay_before_overload", option=option.name)
+
+
+def _list_credited_delays(card: Scorecard, option: OptionResult) -> list[object]:
+    """Return the delays ahead of an overloaded team whose cases the year counts as future successes."""
+    journey, steps = card.definitions[option.name].journey, card.overloaded_steps[option.name]
+    return [
+        (rule.targets, rule.probability, rule.after, rule.in_working_days)
+        for need in journey.needs
+        if steps and can_succeed_later_without(journey, need, steps)
+        for rule in list_delays_ahead(journey, need, steps)
+    ]
+
+
+def _strands_cases(usual: MarketBranch, own: MarketBranch, baseline: Option) -> bool:
+    """Return whether a branch whose cases take several days is closed at the end, unlike in the baseline."""
+    last = usual.last_open(day.date for day in baseline.days) if usual.journey.outcomes else None
+    if last is None or is_accepting_customers(own.on(last), last):
+        return False
+    return count_warm_up_days(usual.journey) > 0
+
+
+def _changes_backlog(before: Journey, after: Journey) -> bool:
+    usual = {name: point.starting_backlog for name, point in before.touchpoints.items()}
+    return any(point.starting_backlog != usual.get(name) for name, point in after.touchpoints.items())
+
+
 def find_unfelt_outcomes(card: Scorecard, options: Iterable[OptionResult]) -> list[Finding]:
     """Return the options that only move cases between outcomes without a score."""
     unfelt = {option.name: names for option in options if (names := _list_unfelt_outcomes(card, option))}
@@ -117,9 +174,11 @@ def find_unfelt_promises(card: Scorecard, options: Iterable[OptionResult]) -> li
 
 def _find_unfelt_promise(card: Scorecard, option: OptionResult) -> str | None:
     """Return a need whose share closed in time an option changes, unless customers feel any difference."""
-    maps = [definition.journey.needs for definition in card.get_definition_pair(option)]
+    pairs = card.list_map_pairs(option)
+    maps = [journey.needs for pair in pairs for journey in pair]
+    offered = dict.fromkeys(need for _usual, own in pairs for need in own.needs)
     changed = [
-        need for need in maps[1] if card.get_effect(option, card.promise_metric, "need", need).is_significant
+        need for need in offered if card.get_effect(option, card.promise_metric, "need", need).is_significant
     ]
     is_felt = any(
         card.get_effect(option, metric).is_significant
@@ -138,8 +197,13 @@ def _list_unfelt_outcomes(card: Scorecard, option: OptionResult) -> list[str]:
     # More or fewer customers change all outcomes in one direction.
     if not changes or not min(changes.values()) < 0 < max(changes.values()):
         return []
-    maps = [definition.journey.outcomes for definition in card.get_definition_pair(option)]
+    unscored = [_find_unscored_outcomes(each.branch_maps) for each in card.get_definition_pair(option)]
     is_felt = card.get_effect(option, card.satisfaction_metric).is_significant or any(
-        name not in each or each[name].score for name in changes for each in maps
+        name not in each for name in changes for each in unscored
     )
     return [] if is_felt else [*changes]
+
+
+def _find_unscored_outcomes(maps: Iterable[Journey]) -> set[str]:
+    outcomes = [item for journey in maps for item in journey.outcomes.items()]
+    return {name for name, _outcome in outcomes} - {name for name, outcome in outcomes if outcome.score}

@@ -41,20 +41,23 @@ class Delay(NamedTuple):
 
 def find_unfelt_times(card: Scorecard, options: Sequence[OptionResult]) -> Iterator[Finding]:
     """Yield the options that change a delay that nobody feels, and those that change a service's length."""
-    routes = {option.name: route for option in options if (route := _find_unfelt_delay(card, option))}
+    maps = [(option, pair) for option in options for pair in card.list_map_pairs(option)]
+    routes = {
+        option.name: route for option, pair in maps if (route := _find_unfelt_delay(card, option, pair))
+    }
     if routes:
         yield Finding.of(
             "delay_not_felt", options=tuple(routes), routes=tuple(dict.fromkeys(routes.values()))
         )
-    maps = {option.name: [each.journey for each in card.get_definition_pair(option)] for option in options}
     free_min = card.run.scenario.baseline_option.behaviour.waiting.own_work_free
-    if names := tuple(name for name, (old, new) in maps.items() if _changes_service_time(old, new, free_min)):
+    changed = (option.name for option, pair in maps if _changes_service_time(*pair, free_min))
+    if names := tuple(dict.fromkeys(changed)):
         yield Finding.of("service_time_not_felt", options=names)
 
 
-def _find_unfelt_delay(card: Scorecard, option: OptionResult) -> str:
+def _find_unfelt_delay(card: Scorecard, option: OptionResult, maps: tuple[Journey, Journey]) -> str:
     """Return the route of an unfelt delay that an option adds, removes or changes, even by a backlog."""
-    before, after = ([*iter_delays(each.journey)] for each in card.get_definition_pair(option))
+    before, after = ([*iter_delays(each)] for each in maps)
     for delays, others in ((before, after), (after, before)):
         unchanged = [(each.origin, each.times) for each in others]
         for delay in (each for each in delays if not each.is_felt):

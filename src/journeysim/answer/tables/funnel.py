@@ -168,7 +168,8 @@ def _list_exit_causes(run: ComparedRun) -> Iterator[tuple[str, str, FunnelRowKin
 
     Each item holds the stored name, the label and the kind.
     """
-    maps = [option.journey for option in (*run.scenario.options, run.scenario.baseline_option)]
+    options = (*run.scenario.options, run.scenario.baseline_option)
+    maps = [journey for option in options for journey in option.branch_maps]
     kinds = {name: outcome.kind for journey in maps for name, outcome in journey.outcomes.items()}
     *unserved, withdrawn = _BUILT_IN_LOSSES
     yield from ((cause, _(_BUILT_IN_LOSSES[cause]), "loss") for cause in unserved)

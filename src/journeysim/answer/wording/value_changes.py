@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -14,7 +14,7 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.answer.wording.settings import format_value_in_effect, name_setting
 from journeysim.errors import format_inline_value
 from journeysim.journey.schema.patches import join_path
-from journeysim.language import _
+from journeysim.language import _, gettext_noop
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.typed_changes import find_adjustment
 from journeysim.scenario.values_in_effect import ValueChange, compare_values, split_change, to_typed_value
@@ -22,6 +22,23 @@ from journeysim.scenario.values_in_effect import ValueChange, compare_values, sp
 _MAX_VALUE_LENGTH = 70
 _MAX_VALUES = 4
 """The most values that are given for one change, which can differ by branch or have several entries."""
+_PERIOD_LABELS = {"from": gettext_noop("from {day}"), "until": gettext_noop("until {day}")}
+
+
+def describe_time_limits(scenario: Scenario, option: Option) -> list[str]:
+    """Say when an option's changes apply and how they fade, unless they last throughout."""
+    document = scenario.settings["options"].get(option.name) or {}
+    period, months = document.get("period"), document.get("half_life_months")
+    limits = [
+        _("only {days}").format(days=format_period(period)) if period else "",
+        _("the effect of training halves every {n} months").format(n=f"{months:g}") if months else "",
+    ]
+    return [limit for limit in limits if limit]
+
+
+def format_period(period: Mapping[str, Any]) -> str:
+    """Return the ``from`` and ``until`` of a scenario's period in words."""
+    return " ".join(_(_PERIOD_LABELS[word]).format(day=day) for word, day in period.items())
 
 
 def describe_changes(
@@ -32,7 +49,7 @@ def describe_changes(
     A page is read by people who do not know the file format, so it shows no mappings or unset keys.
     """
     written, clauses = list_own_changes(scenario, today, option), list[str]()
-    # A finding about the number of staff knows only the first branch, and one number for each group.
+    # A finding about the number of staff names no branch, and knows one number for each group.
     counts = [path.partition(".count.")[0] for path in written if ".count." in path]
     find = compare_definitions if option.branches == 1 and len(counts) == len({*counts}) else list_settings
     for finding in find(scenario, today, option):

@@ -104,6 +104,21 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         "the backlog at {place} peaks at about {files} files on {peak}, and has not cleared by {last}, the "
         "last simulated day"
     ),
+    "backlog_ignored": gettext_noop(
+        "the starting_backlog of {option} is ignored, because all options in a market start from the "
+        "baseline's; compare backlogs as variants"
+    ),
+    "cases_stranded": gettext_noop(
+        "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished"
+    ),
+    "open_cases_unsteady": gettext_noop(
+        "the NPV of {option} can be far off: cases still open after three years are valued as in a steady "
+        "process, despite a growing backlog or a late change"
+    ),
+    "delay_before_overload": gettext_noop(
+        "the yearly gain or loss of {option} can be far off, because cases on their way to an overloaded "
+        "team count as future successes; simulate a year"
+    ),
     "free_interruptions": gettext_noop(
         "the {team} work on files between customers; these interruptions are assumed to be free, so sharing "
         "staff may look too good"

@@ -107,11 +107,11 @@ class BranchDemand:
         if period is not None and any(day not in period for day in days):
             return True
         # Sums of shares leave a rounding error even when no visit is missed.
-        closes = [
-            visits.missed.sum() > _MIN_MISSED_SHARE * visits.usual.sum()
+        closures = {
+            (visits.missed.sum() > _MIN_MISSED_SHARE * visits.usual.sum(), visits.is_closed)
             for visits in self._visits_if_permanent
-        ]
-        return any(closes) and not all(closes)
+        }
+        return len(closures) > 1
 
     @cached_property
     def closing_month(self) -> int | None:
@@ -149,6 +149,11 @@ class BranchDemand:
     def has_closed(self, month: int) -> bool:
         """Return whether the branch is permanently closed in the given month."""
         return self.closing_month is not None and month >= self.closing_month
+
+    def takes_walk_ins(self, month: int) -> bool:
+        """Return whether the branch has walk-ins under the option, and has not closed by the given month."""
+        visits = self.total_visits
+        return not self.has_closed(month) and visits is not None and bool(visits.walk_ins.any())
 
     @cached_property
     def _monthly_visits(self) -> tuple[dict[int, ExpectedVisits], dict[int, ExpectedVisits]]:

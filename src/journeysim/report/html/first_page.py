@@ -21,7 +21,7 @@ from journeysim.answer.short.replies import asks_for_curve
 from journeysim.answer.tables.details import list_remarks
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.answer.wording.settings import name_setting
-from journeysim.answer.wording.value_changes import describe_changes
+from journeysim.answer.wording.value_changes import describe_changes, describe_time_limits
 from journeysim.language import _, capitalise, get_language, join_sentences, translate_name
 from journeysim.report.figures.chain import ChainImage, encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
@@ -168,10 +168,12 @@ def _tabulate(card: Scorecard, answer: ShortAnswer) -> DataTable:
 
 def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> OptionSummary:
     """Describe an option's changes or, if some have no exact words, quote its author's description."""
-    changes = describe_changes(run.scenario, *card.get_definition_pair(option), "page")
+    today, chosen = card.get_definition_pair(option)
+    changes = describe_changes(run.scenario, today, chosen, "page")
     if (more := len(changes) - _MAX_CHANGES) > 1:
         changes = [*changes[:_MAX_CHANGES], _("and {n} more").format(n=more)]
-    text = add_full_stop(capitalise(_("; ").join(changes))) if changes else ""
+    clauses = [*changes, *describe_time_limits(run.scenario, chosen)]
+    text = add_full_stop(capitalise(_("; ").join(clauses))) if changes else ""
     if option.description and (not changes or any(map(_is_vague, decide(run).options[option.name].changes))):
         text = " ".join(translate_name(option.description).split())
     if acquisition := card.compute_acquisition_cost(option):

@@ -5,9 +5,8 @@ from __future__ import annotations
 import math
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.metric_columns import format_currency
@@ -19,11 +18,11 @@ from journeysim.answer.remarks import (
     format_source,
 )
 from journeysim.answer.run_result import Run
-from journeysim.answer.wording.value_changes import list_change_by_path
+from journeysim.answer.wording.value_changes import describe_time_limits, format_period, list_change_by_path
 from journeysim.errors import Problem
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.yaml.document import get_nested
-from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
+from journeysim.language import _, get_language, translate_lazy, translate_name
 from journeysim.market.parameters.presets import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
 from journeysim.scenario.sampled_parameters import list_central_parameters, list_sampled_parameters
@@ -199,7 +198,6 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
 def _describe_option_changes(scenario: Scenario, option: Option) -> list[str]:
     """List the changes that a what-if option makes to the baseline, one per line."""
     document = scenario.settings["options"].get(option.name) or {}
-    period, months = document.get("period"), document.get("half_life_months")
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
@@ -210,9 +208,8 @@ def _describe_option_changes(scenario: Scenario, option: Option) -> list[str]:
         ),
         *(_("{path}: removed").format(path=path) for path in list_real_removals(document)),
         f"processes: {', '.join(option.processes)}" if option.processes else "",
-        _("only {days}").format(days=_format_period(period)) if period else "",
-        _("the effect of training halves every {n} months").format(n=f"{months:g}") if months else "",
-        f"{newcomers} {_format_period(document.get('new_customers_come') or {})}"
+        *describe_time_limits(scenario, option),
+        f"{newcomers} {format_period(document.get('new_customers_come') or {})}"
         if option.new_customers
         else "",
         _("costs {amount} a year").format(amount=amount(option.cost_per_year))
@@ -221,13 +218,6 @@ def _describe_option_changes(scenario: Scenario, option: Option) -> list[str]:
         _("one-off cost of {amount}").format(amount=amount(option.cost_once)) if option.cost_once else "",
     ]
     return [line.rstrip() for line in lines if line] or [_("nothing")]
-
-
-def _format_period(period: Mapping[str, Any]) -> str:
-    return " ".join(_(_PERIOD_LABELS[word]).format(day=day) for word, day in period.items())
-
-
-_PERIOD_LABELS = {"from": gettext_noop("from {day}"), "until": gettext_noop("until {day}")}
 
 
 _MAX_WARNINGS = 12

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from math import isnan
 from typing import TYPE_CHECKING, Any
 
 from journeysim.answer.estimates.results import serialise_estimate
@@ -56,7 +57,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
     """Yield sentences on the branch where an option helps most, and on branches that are nearly tied."""
     best = ranking.branches[0]
     best_gain = best.gains[ranking.option]
-    if best_gain.low <= 0:
+    if not best_gain.low > 0:
         yield _("{option} does not clearly help in any branch.").format(option=ranking.option)
         return
     yield _("{option} helps most in {branch}: {n} more customers a day are served within {target}.").format(
@@ -77,7 +78,7 @@ def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iter
             "{option}: in total, {n} fewer customers a day ({low} to {high}) are served within {target}."
         )
         ends = [-total.high, -total.low]
-    elif total.low <= 0:
+    elif not total.low > 0:
         sentence = _(
             "{option} makes no clear difference to the total number of customers served within {target}."
         )
@@ -173,6 +174,8 @@ def _format_gain(gain: Estimate) -> str:
     """Format a gain with its confidence interval, or as a dash if the option has no effect."""
     if gain.low == gain.high == 0:
         return "\N{EN DASH}"
+    if isnan(gain.low):
+        return format_signed(gain.mean)
     low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))
     return _("{middle} ({low} to {high})").format(middle=format_signed(gain.mean), low=low, high=high)
 
