@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Any
 
+from journeysim.journey.patching.whole_days import keep_whole_days
 from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
@@ -88,9 +89,11 @@ def change_delays(journey: Journey, steps: Mapping[str, int]) -> Iterator[tuple[
 
 def _rewrite_delay(delay: Delay, written: Any, days: int) -> Any:
     """Return a delay as it is written in a map, with a new mean and the same relative spread."""
-    duration, text = delay.duration, f"{days} {'working days' if delay.in_working_days else 'days'}"
+    unit = "working days" if delay.in_working_days else "days"
+    duration, text, factor = delay.duration, f"{days} {unit}", days / delay.days
     if not isinstance(written, dict) or not isinstance(duration, Distribution):
         return text
     if duration.constant is not None:
         return {"constant": text}
-    return scale_distribution(duration, written, days / delay.days)
+    scaled = scale_distribution(duration, written, factor)
+    return scaled if delay.rule is None else keep_whole_days(duration, scaled, factor, unit)

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from journeysim.answer.metric_columns import format_currency
+from journeysim.journey.checks.outcomes import has_outcome_values
 from journeysim.language import (
     LANGUAGES,
     _,
@@ -47,8 +48,9 @@ def render_explore_page(
     for each in languages:
         with use_language(each):
             texts[str(each)] = _translate_header(header, scenario.baseline_option.journey)
+    has_income = header["has_margins"] or any(map(has_outcome_values, scenario.baseline_option.branch_maps))
     document = {
-        "header": header,
+        "header": {**header, "has_income": has_income},
         "texts": texts,
         "language": language,
         "is_phone": scenario.baseline_option.journey.is_phone_line,

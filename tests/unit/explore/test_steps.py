@@ -12,6 +12,15 @@ import journeysim
 from journeysim import Explorer
 from journeysim.answer import Scorecard, decide
 from journeysim.explore.delays import change_delays, list_delays
+from journeysim.explore.live import LivePage
+from journeysim.scenario.scenario_loader import scenario_from_journey
+from journeysim.search.parameters import (
+    DelayParameter,
+    ParameterKind,
+    ParameterLocation,
+    Perturbation,
+    PerturbationMode,
+)
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 
@@ -88,3 +97,24 @@ def test_a_delay_gets_the_chosen_mean_however_it_is_written(rules):
     after = list_delays(journey.patched(dict(change_delays(journey, {each.name: -4 for each in before}))))
     assert [each.days for each in after] == pytest.approx([10] * len(before))
     assert [each.in_working_days for each in after] == [each.in_working_days for each in before]
+
+
+@pytest.mark.parametrize("unit", ["days", "working days"])
+def test_slider_and_sensitivity_scale_a_range_of_days_as_an_option_does(unit):
+    data = yaml.safe_load(CASES_MAP)
+    data["touchpoints"]["apply"]["next"] = [{"to": "interview", "after": f"4-8 {unit}"}]
+    journey, path = journeysim.load_journey(data), "touchpoints.apply.next.interview.after"
+    expected = list_delays(journey.patched({path: "-50%"}))
+    assert list_delays(journey.patched(dict(change_delays(journey, {"delay.apply.1": -3})))) == expected
+    parameter = DelayParameter(ParameterLocation(tuple(path.split("."))), ParameterKind.OTHER, path)
+    today = scenario_from_journey(journey).baseline_option
+    halved = parameter.perturb(today, Perturbation(PerturbationMode.TIMES, 0.5))
+    assert list_delays(journey.patched(halved.patches)) == expected
+
+
+@pytest.mark.parametrize("value", [0, 100])
+def test_the_page_counts_outcome_values_as_income(tmp_path, value):
+    text = CASES_MAP.replace("kind: success", f"kind: success, value: {value}")
+    with create_explorer(tmp_path, text) as valued:
+        page = LivePage(lambda: valued, "en").render_html()
+    assert ('"has_income":true' in page) == bool(value)
