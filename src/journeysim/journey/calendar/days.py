@@ -151,6 +151,16 @@ class Calendar:
         """One example date for each weekday on which the branch is open."""
         return list(filter(None, map(self._find_open_example, REFERENCE_WEEK)))
 
+    @cached_property
+    def usual_week(self) -> list[date]:
+        """The dates, Monday to Sunday, of the first week in which all `open_weekdays` are open."""
+        for number in range(51):
+            week = [day + timedelta(weeks=number) for day in REFERENCE_WEEK]
+            usually_open = (week[day.weekday()] for day in self.open_weekdays)
+            if all(get_value_for_date(self._hours.lines, self, day) is not None for day in usually_open):
+                return week
+        return [*REFERENCE_WEEK]
+
     def _find_open_example(self, day: date) -> date | None:
         """Return an open date itself, or else a later one if its weekday is open for most of the year."""
         if get_value_for_date(self._hours.lines, self, day) is not None:

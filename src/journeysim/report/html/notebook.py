@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Iterator, Sequence
-from datetime import timedelta
 from functools import singledispatch
 from html import escape
 from io import BytesIO
@@ -41,7 +40,7 @@ from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure, use_default_style
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DataTable, truncate
-from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_time
+from journeysim.utils.units import WEEKDAYS, format_time
 
 _MAX_ROWS = 30
 _MAX_TEXT_LENGTH = 240
@@ -232,9 +231,7 @@ def _render_journey(journey: Journey) -> str:
 
 def _format_opening_hours(journey: Journey) -> Iterator[str]:
     """Yield the weekly opening hours as text, merging consecutive days with the same hours."""
-    for hours, days in groupby(
-        range(7), lambda day: journey.hours_on(REFERENCE_MONDAY + timedelta(days=day))
-    ):
+    for hours, days in groupby(range(7), lambda day: journey.hours_on(journey.calendar.usual_week[day])):
         if hours is not None:
             names = [WEEKDAYS[day] for day in days]
             span = "\N{EN DASH}".join(dict.fromkeys([names[0], names[-1]]))
