@@ -116,15 +116,6 @@ def _list_tasks(results: dict[str, Any]) -> Iterator[tuple[str, str]]:
     for run in results["runs"]:
         yield get_label(run["what"]), f"{run['seconds']:.1f} s"
     paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
-    cache, wheel = paired["cache"], paired["wheel"]
-    yield (
-        "lunch-hour, writing the cache",
-        f"{cache['written_mb']:.0f} MB, {cache['share']:.1%} of the CPU time",
-    )
-    yield (
-        "lunch-hour from a wheel",
-        f"{wheel['cpu_s'] / wheel['checkout_cpu_s']:.2f} times a checkout's CPU time",
-    )
     for each in paired["second_questions"]:
         yield f"{each['what']}, run second", f"{each['cpu_s'] / each['scratch_cpu_s']:.0%} of the CPU time"
     for market in results["markets"]:

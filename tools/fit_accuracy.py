@@ -2,7 +2,7 @@
 
     python -m tools.fit_accuracy 30
 
-The branches are drawn as in `tools.review_coverage`. docs/explanation/validation.md quotes the results.
+The branches are drawn as in `tools.review_coverage`. tests/theory/README.md quotes the results.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
     python -m tools.review_coverage 10
 
 An independent generator writes each branch's tickets for four weeks before and after each change, and much
-longer logs give the true effect. The table is quoted in docs/explanation/validation.md.
+longer logs give the true effect. The table is quoted in tests/theory/README.md.
 """
 
 from __future__ import annotations
