@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from journeysim.answer.estimates.comparison import (
@@ -70,11 +70,7 @@ def find_bank_teams(option: OptionResult, definition: Option) -> list[Team]:
 def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
     """Yield the teams that work on files during the simulated ``days``."""
     work = option.by("work")
-    teams: dict[tuple[str, ...], list[str]] = {}
-    for name, point in journey.touchpoints.items():
-        if name in work and point.queue is not None:
-            teams.setdefault(journey.groups_serving(journey.lines_of(point)), []).append(name)
-    for groups, steps in teams.items():
+    for groups, steps in _group_steps(journey, work).items():
         steps.sort(key=lambda step: -work[step][BACKLOG].mean)
         backlog, growth, done = (
             sum(work[step][metric].mean for step in steps)
@@ -110,6 +106,15 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
             files_per_day=done,
             busy_at_work=at_work,
         )
+
+
+def _group_steps(journey: Journey, work: Collection[str]) -> dict[tuple[str, ...], list[str]]:
+    """Return the staffed steps of work on files, by the groups that serve them."""
+    teams: dict[tuple[str, ...], list[str]] = {}
+    for name, point in journey.touchpoints.items():
+        if name in work and point.queue is not None:
+            teams.setdefault(journey.groups_serving(journey.lines_of(point)), []).append(name)
+    return teams
 
 
 def _sum_branch_growth(option: OptionResult, journey: Journey, groups: Sequence[str]) -> float:
