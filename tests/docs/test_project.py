@@ -83,7 +83,12 @@ def defined(text: str) -> set[str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("title", "at_least"), [("CONTRIBUTING.md", 40), ("RELEASING.md", 5), ("docs/design.md", 3)]
+    ("title", "at_least"),
+    [
+        ("CONTRIBUTING.md", 40),
+        ("RELEASING.md", 5),
+        *((f"docs/contributing/{page.name}", 3) for page in sorted(ROOT.glob("docs/contributing/*.md"))),
+    ],
 )
 def test_names_in_pages_for_contributors_exist(title: str, at_least: int) -> None:
     """Check every file, function and make target, and report the new location of moved names."""

@@ -24,17 +24,20 @@ assert all(abs(found.mean - line) < found.half_width + 0.1 for found, line in zi
 assert simulated[-1].high < theory[-1]
 """,
     "03-from-wait-to-retention": """
-assert short.mean() > long.mean()
+satisfied, leaves = (dict(table.select("group", "value").rows()) for table in (satisfaction, leaving))
+assert satisfied["under 2 min"] > satisfied["15-30 min"]
+assert leaves["under 2 min"] < min(leaves["15-30 min"], leaves["gave up"])
+bad = next(option for option in bad_month.options if option.name == "Bad month")
 told_in_month = bad.by_month()["told_bad"]
 assert told_in_month[2].mean > 2 * told_in_month[3].mean  # bad stories end with the long queues
-assert satisfied.high < 0  # satisfaction is still lower at the end
-assert bad.versus_baseline["customers_end"].real
-assert echo.high < 0
+assert bad.versus_baseline["satisfied_fraction"].difference.high < 0  # still lower at the end
+assert change["real"]
+assert echo["high"] < 0
 assert 0.003 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.005
-assert round(change.difference, -1) == -70
+assert round(change["difference"], -1) == -70
 to_waiting = dict(pair.filter(name="waiting", metric_name="lost", month=0).select("option", "mean").rows())
 assert round(to_waiting["Bad month"] - to_waiting["Today"], -1) == 40
-assert 0.29 < echo.difference / change.difference < 0.38
+assert 0.29 < echo["difference"] / change["difference"] < 0.38
 at_risk = pair.filter(scope="rung", name="at_risk").pivot("option", index="month", values="mean")
 ratio = dict(at_risk.select("month", pl.col("Bad month") / pl.col("Today")).rows())
 assert 1.8 < ratio[3] < 2.3
