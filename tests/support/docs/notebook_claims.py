@@ -24,7 +24,7 @@ assert all(abs(found.mean - line) < found.half_width + 0.1 for found, line in zi
 assert simulated[-1].high < theory[-1]
 """,
     "03-from-wait-to-retention": """
-satisfied, leaves = (dict(table.select("group", "value").rows()) for table in (satisfaction, leaving))
+satisfied, leaves = (dict(table.select("group", "value").rows()) for table in (satisfaction, leavers))
 assert satisfied["under 2 min"] > satisfied["15-30 min"]
 assert leaves["under 2 min"] < min(leaves["15-30 min"], leaves["gave up"])
 bad = next(option for option in bad_month.options if option.name == "Bad month")
