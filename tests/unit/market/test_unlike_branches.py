@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from math import nan
 from typing import Any
 
@@ -9,8 +10,9 @@ import pytest
 from tests.support.branch.days import changed
 from tests.support.market.small_markets import make_scenario
 
-from journeysim.answer import Terms, phrase_findings
+from journeysim.answer import Terms, decide, phrase_findings
 from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
+from journeysim.answer.decision.caveats import find_simulated_days
 from journeysim.answer.decision.changes import compare_definitions
 from journeysim.answer.decision.unfelt_times import find_unfelt_times
 from journeysim.answer.estimates.scorecard import get_scorecard
@@ -19,7 +21,7 @@ from journeysim.answer.tables.funnel import build_funnels
 from journeysim.errors import InputError
 from journeysim.report.drawing.content import build_drawing_content
 from journeysim.scenario.scenario import Scenario
-from journeysim.search.branches import BranchGains, BranchRanking
+from journeysim.search.branches import BranchGains, BranchRanking, rank_branches
 from journeysim.statistics import Estimate
 
 pytestmark = pytest.mark.usefixtures("once_without_long_horizon")
@@ -134,3 +136,75 @@ def test_ranked_gain_without_an_interval_is_no_clear_help():
     text = str(BranchRanking("Hours", 10, (branch,)))
     assert "does not clearly help" in text
     assert "nan" not in text
+
+
+@pytest.mark.slow
+def test_ranking_names_the_options_that_change_the_visits(tmp_path):
+    (tmp_path / "branch.yaml").write_text(json.dumps(changed(BRANCH, {"arrivals.per_hour": 10})))
+    (question := tmp_path / "where.yaml").write_text(
+        "scenario: Where\njourney: all branches\ndays: 4\noptions:\n  Today: {}\n"
+        "  More: {set: {staff.tellers.count: 4}}\n  Half: {set: {arrivals.volume_factor: 0.5}}\n"
+    )
+    text = " ".join(str(rank_branches(question, replications=2, jobs=1)).split())
+    assert "The number of visits changes with Half, but" in text
+
+
+@pytest.mark.slow
+def test_measured_gap_and_slots_name_a_later_branch():
+    quiet = {"arrivals.per_hour": 2}
+    own = {
+        "measured": {"counter": {"wait": "9 min"}},
+        "arrivals.appointments": {"every": "1 h", "taken": 0.4},
+    }
+    bank = make_bank({"branches.B.staff.tellers.count": 2}, A=quiet, B=quiet | own, C=quiet)
+    decision = decide(run(bank, jobs=1, steps=False))
+    text = " ".join(
+        phrase_findings((*decision.caveats, *decision.options["Other"].side_effects), decision.terms)
+    )
+    assert "B: counter: the measured mean wait was 9" in text
+    assert "B: The share of appointment slots booked changes from 40% to 60%" in text
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(
+    ("changes", "kind"),
+    [({"staff.tellers.count": 4}, "recorded_days"), ({"arrivals.per_hour": 5}, "typical_day")],
+)
+def test_recorded_days_name_their_branches(tmp_path, changes, kind):
+    (tmp_path / "log.csv").write_text("time\n2027-01-04 09:30:00\n2027-01-05 09:30:00\n")
+    fitted = BRANCH | {"recorded": {"arrivals": {"from_log": {"file": "log.csv", "time": "time"}}}}
+    branches = {
+        "A": {"customers": 1000, "journey": BRANCH},
+        "B": {"customers": 1000, "count": 2, "journey": fitted},
+    }
+    market = {"customers": 3000, "months": 2, "branches": branches}
+    [found] = find_simulated_days(
+        make_scenario({"Today": {}, "Other": {"set": changes}}, market, folder=tmp_path)
+    )
+    assert (found.kind, found.facts["branches"]) == (kind, ("B 1", "B 2"))
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(("minutes", "is_pooled"), [(60, True), (5, False)])
+def test_answer_names_pooled_backlogs_and_a_removed_step_with_files(minutes, is_pooled):
+    file, paid = {"lane": "back", "without_customer": True}, [{"to": "leave", "outcome": "paid"}]
+    loans = {
+        "arrivals.per_hour": 2,
+        "outcomes": {"paid": {"kind": "success"}},
+        "staff.clerks": {"count": 1},
+        "touchpoints.counter.next": [{"to": "check"}],
+        "touchpoints.check": file | {"service_time": f"{minutes} min", "served_by": "clerks", "next": "post"},
+        "touchpoints.post": file | {"service_time": "7 days", "next": paid},
+    }
+    branches = {"A": {"customers": 100, "count": 2, "journey": changed(BRANCH, loans)}}
+    options = {
+        "Today": {},
+        "Direct": {"remove": ["touchpoints.post"], "set": {"touchpoints.check.next": paid}},
+    }
+    bank = make_scenario(
+        options, {"customers": 200, "months": 2, "branches": branches}, parameter_sampling="central"
+    )
+    text = " ".join(str(run(bank, jobs=1, steps=False)).split())
+    assert ("summed over the branches" in text) == is_pooled
+    assert "removes or renames a step with files" in text

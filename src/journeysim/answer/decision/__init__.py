@@ -6,6 +6,7 @@
 - ``assessment``, ``changes``, ``staff_time``, ``side_effects``, ``closure_pay`` and ``process_pay``: the
   findings on one option. ``missing_costs``: the options that only seem free.
 - ``adverse_effects`` and ``caveats``: who is worse off, bottlenecks, and what the decision is based on.
+- ``by_branch``: merges the findings of several branches.
 
 This package must not import ``answer.wording`` or translate anything.
 """

@@ -118,11 +118,29 @@ def find_market_case_limits(card: Scorecard) -> Iterator[Finding]:
             yield Finding.of("backlog_ignored", option=option.name)
         if after.branches > 1 and any(_strands_cases(*pair, before) for pair in pairs):
             yield Finding.of("cases_stranded", option=option.name)
+        if any(_drops_files(usual.journey, own.journey) for usual, own in pairs):
+            yield Finding.of("files_dropped", option=option.name)
         markets = before.market, after.market
         if card.has_npv(option) and any(map(has_case_money, markets)):
             is_growing = any(map(card.has_growing_backlog, (card.baseline, option)))
             if is_growing or any(map(changes_near_npv_end, markets)):
                 yield Finding.of("open_cases_unsteady", option=option.name)
+
+
+def find_pooled_backlogs(card: Scorecard) -> Iterator[Finding]:
+    """Yield that a team without spare time is judged by the sum of several branches' backlogs."""
+    # A branch's own backlog is known only as a total, which suffices if one team has all the files.
+    if card.run.scenario.baseline_option.branches > 1 and any(
+        team.has_no_spare_time and len(team.steps) < len(option.by("work"))
+        for option in card.options
+        for team in find_bank_teams(option, card.definitions[option.name])
+        if _count_branches_with(team.steps, card.definitions[option.name]) > 1
+    ):
+        yield Finding.of("pooled_backlogs")
+
+
+def _count_branches_with(steps: tuple[str, ...], option: Option) -> int:
+    return sum(any(step in journey.touchpoints for step in steps) for journey in option.branch_maps)
 
 
 def find_unsettled_years(card: Scorecard) -> Iterator[Finding]:
@@ -151,6 +169,11 @@ def _strands_cases(usual: MarketBranch, own: MarketBranch, baseline: Option) -> 
     if last is None or is_accepting_customers(own.on(last), last):
         return False
     return count_warm_up_days(usual.journey) > 0
+
+
+def _drops_files(before: Journey, after: Journey) -> bool:
+    removed = before.touchpoints.keys() - after.touchpoints.keys()
+    return any(before.touchpoints[name].without_customer for name in removed)
 
 
 def _changes_backlog(before: Journey, after: Journey) -> bool:

@@ -77,8 +77,8 @@ class Finding:
             """Return a finding of the given kind. ``kinds.pyi`` declares each kind's facts."""
             return cls(kind, facts)
 
-    def add(self, **facts: tuple[Finding, ...] | MetricEffect) -> Finding:
-        """Return an option's first finding together with its ``changes``, or the ``journey`` that changes."""
+    def add(self, **facts: tuple[Finding, ...] | tuple[str, ...] | MetricEffect) -> Finding:
+        """Return the finding with its option's ``changes``, the changed ``journey`` or its ``branches``."""
         return Finding(self.kind, {**self.facts, **facts})
 
     def iter_facts(self) -> Iterator[Any]:

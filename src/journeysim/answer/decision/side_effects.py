@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from datetime import date
 from typing import Literal
 
+from journeysim.answer.decision.by_branch import merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Share
 from journeysim.answer.estimates.comparison import (
     MAX_MEASURED_PRICE_RISE,
@@ -15,6 +17,7 @@ from journeysim.answer.estimates.comparison import (
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.demand.appointments import compare_slots
+from journeysim.journey.schema.model import Journey
 from journeysim.market.customers.state import OURS
 from journeysim.scenario.scenario import Option
 
@@ -120,13 +123,18 @@ def _find_appointments(card: Scorecard, option: OptionResult) -> Iterator[Findin
             later=Count(later),
             share=Share(after.behaviour.choosing.another_time),
         )
-    elif (
-        (slots := compare_slots(before.journey, after.journey, before.weeks)) is not None
-        and all(each.booked_share for each in slots)
-        and sum(slots[1].supply) < sum(slots[0].supply)
-    ):
+        return
+    by_branch = (_find_fewer_slots(*maps, before.weeks) for maps in card.list_map_pairs(option))
+    if slots := [*merge_branch_findings(after, by_branch)]:
+        yield from slots
+    elif moved >= MIN_CUSTOMER_CHANGE and any(each.arrivals.booked is not None for each in after.branch_maps):
+        yield Finding.of("appointments_moved", n=moved)
+
+
+def _find_fewer_slots(before: Journey, after: Journey, days: Sequence[date]) -> Iterator[Finding]:
+    """Yield how full a branch's appointment slots become, if it offers fewer."""
+    slots = compare_slots(before, after, days)
+    if slots and all(each.booked_share for each in slots) and sum(slots[1].supply) < sum(slots[0].supply):
         usual, now = (Finding.of("days", n=round(each.compute_lead_days())) for each in slots)
         shares = {"before": Share(slots[0].booked_share), "taken": Share(slots[1].booked_share)}
         yield Finding.of("fewer_slots" if usual == now else "later_slots", usual=usual, now=now, **shares)
-    elif after.journey.arrivals.booked is not None and moved >= MIN_CUSTOMER_CHANGE:
-        yield Finding.of("appointments_moved", n=moved)

@@ -46,6 +46,11 @@ class Team:
     busy_at_work: float = math.nan  # like ``busy``, but of the time that is left after sick leave
 
     @property
+    def has_no_spare_time(self) -> bool:
+        """Whether it is overloaded, or never idle at some branch."""
+        return self.is_overloaded or self.busy_at_work >= _SATURATED
+
+    @property
     def is_bottleneck(self) -> bool:
         """Whether files wait for the team because it is very busy, or wait for more than a day."""
         is_slow = self.busy_at_work >= _BUSY or self.backlog > self.files_per_day

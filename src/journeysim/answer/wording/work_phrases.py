@@ -111,6 +111,14 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "cases_stranded": gettext_noop(
         "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished"
     ),
+    "files_dropped": gettext_noop(
+        "{option} removes or renames a step with files: they count as done on the first day, but not as a "
+        "fall in the backlog, so its growth is too high"
+    ),
+    "pooled_backlogs": gettext_noop(
+        "a step's backlog is summed over the branches, so one that clears its files can hide or understate "
+        "another's overload; run the busiest branch alone"
+    ),
     "open_cases_unsteady": gettext_noop(
         "the NPV of {option} can be far off: cases still open after three years are valued as in a steady "
         "process, despite a growing backlog or a late change"
