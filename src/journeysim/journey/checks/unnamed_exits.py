@@ -26,7 +26,7 @@ from journeysim.journey.checks.routes import RuleShare, compute_fundamental_matr
 from journeysim.journey.checks.workload import find_arriving_kinds
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule
+from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, remove_withdrawals
 from journeysim.language import _
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
@@ -119,14 +119,7 @@ def _without_patience(journey: Journey) -> Journey:
 
     A withdrawal is a named outcome and not a routing share.
     """
-
-    def drop_patience(rules: tuple[RoutingRule, ...]) -> tuple[RoutingRule, ...]:
-        return tuple(rule.model_copy(update={"patience": None}) for rule in rules)
-
-    points = {
-        name: at.model_copy(update={key: drop_patience(at.get_rules(key)) for key in at.result_shares})
-        for name, at in journey.touchpoints.items()
-    }
+    points = {name: remove_withdrawals(at) for name, at in journey.touchpoints.items()}
     return journey.with_sections(touchpoints=points)
 
 
