@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from dataclasses import replace
 
 import pytest
@@ -106,7 +107,11 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
     assert decide(run).options["Most drop out"].effects[0].kind == "loses_successes"
-    assert get_column_numbers(run, "success rate") == pytest.approx((70, 10), abs=4)
+    if market and value:  # the rows of money fill the table, so a note gives the rates
+        rates = re.search(r"success rate .* falls from (\d+)% to (\d+)%", str(run)).groups()
+    else:
+        rates = get_column_numbers(run, "success rate")
+    assert [*map(float, rates)] == pytest.approx((70, 10), abs=4)
     yearly, daily = (
         each for each in build_headline_table(run).columns if each.heading.startswith("successful")
     )
