@@ -16,6 +16,7 @@ from tests.support.shortcuts import shorten_settling
 
 import journeysim
 from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.records.tabulation import RECENT_MONTHS
 
 SEED = int(os.environ.get("JOURNEYSIM_FIGURE_SEED", "0"))
 CHOSEN = os.environ.get("JOURNEYSIM_FIGURE_SCENARIOS", "app states")
@@ -34,6 +35,11 @@ def simulate(document, **changes):
     return journeysim.run(document | changes, jobs=1, progress=None)
 
 
+def average_months(by_month, first, last):
+    cells = [by_month.parts[f"month {month}"] for month in range(first, last + 1)]
+    return {key: sum(cell[key] for cell in cells) / len(cells) for key in ("value", "samples")}
+
+
 def check_answers(answers, months):
     """Yield a law, a question and its violations, for the laws that concern what a user is told."""
     for (word, ending, option), answer in answers.items():
@@ -46,6 +52,9 @@ def check_answers(answers, months):
             total = total or (plain.total if plain.figure.name == answer.figure.name else None)
         elif preposition == "for" and (segments := answers.get((word, "by segment", option))):
             elsewhere = segments.parts.get(name)
+        if name == "worst recent experience" and answer.figure.name == "churn_per_year":
+            # These parts leave out the first months, as the answer says, so their total must too.
+            total = average_months(answers[word, "by month", option], min(RECENT_MONTHS, months), months)
         if preposition == "by" and total and answer.parts and not answer.has_other_total:
             yield "parts", question, laws.check_parts(word, name, answer, total, months)
         if elsewhere and answer.total:
