@@ -123,6 +123,8 @@ def test_recommendation_names_the_change_of_a_vague_option():
             "12:00 至 14:00",
         ),
         ("{09:00: 2, 10:00: 3}", "tellers cut from 3 to 2 between 09:00 and 10:00", "由 3 减至 2"),
+        ("{09:00: 3, 10:00: 4, 16:00: 3}", "tellers raised from 3 to 4 between 10:00 and 16:00", "16:00"),
+        ("{09:00: 4, 14:00: 5, 15:00: 3}", "more tellers at certain times", "部分时段增加"),
         (
             "{09:00: 4, 10:00: 3, 12:00: 4, 13:00: 3}",
             "tellers raised from 3 to 4 at certain times",

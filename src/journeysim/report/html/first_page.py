@@ -184,6 +184,8 @@ def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> Option
 
 def _is_vague(change: Finding) -> bool:
     """Return whether a change can only be given by its path, or without its value."""
+    if change.kind in ("more_staff_at_times", "fewer_staff_at_times"):
+        return True
     path = change.facts.get("key")
     return path is not None and (change.kind != "setting" or name_setting(path) == path)
 

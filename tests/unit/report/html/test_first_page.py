@@ -94,8 +94,11 @@ def test_changes_are_described_in_words():
     assert re.fullmatch(r"[\w ]*capacity[\w ]* 99\.", changes, re.IGNORECASE)
 
 
-def test_description_replaces_a_change_that_has_no_words():
-    option = "  Plan: {description: Sort it out at once., set: {behaviour.complaints.recovery: fast}}\n"
+@pytest.mark.parametrize(
+    "change", ["behaviour.complaints.recovery: fast", "staff.tellers.count: {09:00: 4, 14:00: 5, 15:00: 3}"]
+)
+def test_description_replaces_a_change_that_has_no_words(change):
+    option = f"  Plan: {{description: Sort it out at once., set: {{{change}}}}}\n"
     (summary,) = build_first_page(make_run(f"  Today: {{}}\n{option}", {}, months=12)).options
     assert summary.changes == "Sort it out at once."
 
