@@ -142,6 +142,28 @@ def test_a_change_of_staff_for_part_of_the_day_says_when(count, english, chinese
         assert chinese in describe_option(run, "Plan")
 
 
+@pytest.mark.parametrize(
+    ("today", "plan", "described"),
+    [
+        (
+            "count: {09:00: 2, 10:00: 3, 12:00: 4, 13:00: 3}",
+            "count: {09:00: 3, 10:00: 4, 12:00: 5, 13:00: 4, 15:00: 3}",
+            "more tellers at certain times",
+        ),
+        ("count: {09:00: 2, 10:00: 3}", "count: {09:00: 3, 10:00: 4}", "tellers raised from 3 to 4"),
+        (
+            "shifts.all: {people: 1, on: mon-sun, hours: 09:00-17:00, break: 1 h, between: 12:00-14:00}",
+            "shifts.all: {people: 2, on: mon-sun, hours: 09:00-17:00, break: 1 h, between: 12:00-14:00}",
+            "tellers raised from 4 to 5",
+        ),
+    ],
+    ids=["a shift over the low and the peak", "one more all day", "one more with a break"],
+)
+def test_a_new_headcount_lasts_all_day_apart_from_breaks(today, plan, described):
+    options = f"  Today: {{set: {{staff.tellers.{today}}}}}\n  Plan: {{set: {{staff.tellers.{plan}}}}}\n"
+    assert describe_option(make_run(options, {}), "Plan") == f"Plan ({described})"
+
+
 @pytest.mark.parametrize("is_named", [True, False])
 def test_more_replications_are_advised_only_if_no_assumption_is_named(is_named):
     drawn = [place / 16 for place in range(16)]
