@@ -86,6 +86,19 @@ def test_only_a_change_that_has_another_effect_is_named(shared, own, named):
     assert [*reopen(own, set=shared).reread_paths] == named
 
 
+@pytest.mark.parametrize(
+    ("own", "named"),
+    [
+        ({"segments.old.patience.mean": "5 min"}, []),
+        ({"patience.mean": "10 min", "segments.old.patience": "+50%"}, ["segments.old.patience"]),
+    ],
+)
+def test_segments_with_shares_in_per_cent_had_a_patience_each(own, named):
+    journey = MAP.replace("0.6", "60%").replace("0.4", "40%").replace("20 min", "{mean: 20 min, cv: 0.5}")
+    saved = parse_document(to_yaml({"scenario": "S", "options": {"X": {"set": own}}}) + journey, "saved")
+    assert [*load_saved_scenario(saved, AS_TYPED_SINCE - 1).reread_paths] == named
+
+
 @pytest.mark.parametrize(("shared", "is_named"), [(5, True), ("+1", False)])
 def test_a_shared_change_to_one_branch_used_to_come_last(shared, is_named):
     market = {"months": 1, "branches": {"North": {"customers": 3000}}}

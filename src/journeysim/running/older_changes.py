@@ -202,8 +202,10 @@ def _list_shares(delay: Any) -> Iterator[float]:
         yield from [round(value, 6)] if key == "share" and isinstance(value, float) else _list_shares(value)
 
 
-def _is_inside_patience(patch: Patch, before: Document) -> bool:
-    """Return whether a change edits one parameter of a patience, which used to reach all its copies."""
+def _reached_all_copies(patch: Patch, before: Document) -> bool:
+    """Return whether a change edited one parameter of a patience, and so reached all its copies."""
+    if any(mark.percentage for mark in before.marks.values()):
+        return False  # expanding a share such as 80% rebuilt the map, which made the copies independent
     loc = _locate(before, patch)
     is_rescaled = loc[-1:] == ("mean",) and "mean" not in str(get_nested(before.data, loc[:-1]))
     return "patience" in loc[:-1] and not is_rescaled
@@ -218,7 +220,7 @@ def _reached_other_segments(edit: Edit) -> bool:
         if loc[::2] == ("segments", "patience") and not each.written
     ]
     is_shared = len(inherited) > 1 and (*patch.parts[:3],) in inherited
-    return is_shared and _is_inside_patience(patch, before) and before.data != after.data
+    return is_shared and _reached_all_copies(patch, before) and before.data != after.data
 
 
 def _met_outdated_copy(edit: Edit, earlier: Sequence[Edit]) -> bool:
@@ -229,7 +231,7 @@ def _met_outdated_copy(edit: Edit, earlier: Sequence[Edit]) -> bool:
     for patch, before, after in reversed(earlier):
         if overlaps_any(loc, [_locate(before, patch)]):
             break
-        if _is_inside_patience(patch, before):
+        if _reached_all_copies(patch, before):
             continue
         if (old := get_nested(before.data, loc)) not in (None, get_nested(after.data, loc)):
             former = _apply(_put(edit.before, loc, old), [edit.patch])
