@@ -53,7 +53,7 @@ def test_check_warns_only_of_people_for_whom_nothing_pays(option, wage, count):
 )
 def test_saving_is_qualified_by_the_missing_wages(settings):
     run = simulate({"Swap": SWAP}, **settings)
-    assert "omits the new staff's wages" in read_verdict(run)
+    assert "omits some staff's wages" in read_verdict(run)
     assert "some staff have no wage" in " ".join(build_short_answer(run).notes)
     assert "some costs not entered" in describe_money(run, "Today", "Swap")
     check_short_answer(run)
