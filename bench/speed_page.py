@@ -62,7 +62,8 @@ Custom rules are timed with a rule that has no effect.
 
 Because journeysim reports [expected numbers of customers](statistics.md), few replications are needed. With
 the assumptions held fixed, one replication's NPV for an option in `lunch-hour` has a standard deviation of
-{least_sd} to {most_sd} CNY, pooled over {samples} parameter samples and {seeds} seeds.
+{least_sd} to {most_sd} CNY, pooled over {samples} parameter samples and {seeds} seeds. This was measured
+separately, on {noise_date}.
 """
 _LIVE_PAGE_ROWS = (
     "branch panels after a slider move",
@@ -91,8 +92,8 @@ def load_newest_results(folder: Path = FOLDER / "results") -> dict[str, Any]:
 def render_speed_page(results: dict[str, Any]) -> str:
     """Return the Markdown of the speed page for a set of benchmark results."""
     speeds = compute_throughputs(results)
-    noise = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)["noise"]
-    pooled = [row for row in noise if "pooled_sd" in row]
+    paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
+    pooled = [row for row in paired["noise"] if "pooled_sd" in row]
     return PAGE_TEMPLATE.format(
         day_ms=f"{1e6 / results['targets'][0]['customers_per_s']:.1f}",
         date=results["date"],
@@ -108,6 +109,7 @@ def render_speed_page(results: dict[str, Any]) -> str:
         most_sd=f"{round(max(row['pooled_sd'] for row in pooled), -3):,}",
         samples=pooled[0]["samples"],
         seeds=pooled[0]["seeds"] * len(pooled[0]["sd_by_seed_set"]),
+        noise_date=paired["noise_date"],
     )
 
 
