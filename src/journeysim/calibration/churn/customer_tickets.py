@@ -77,7 +77,7 @@ class CustomerTickets:
 
 def normalise_ids(ids: pl.Expr) -> pl.Expr:
     """Return customer ids as text that is the same in every export, so that 007, 7 and 7.0 all match."""
-    text = ids.cast(pl.String).str.strip_chars().str.to_uppercase()
+    text = ids.cast(pl.String).str.normalize("NFKC").str.strip_chars().str.to_uppercase()
     return text.str.replace(r"^0*(\d+?)(?:\.0+)?$", "$1").replace("", None)
 
 
