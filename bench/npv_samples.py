@@ -30,10 +30,9 @@ def sample_differences(path: str, samples: int, seeds: range) -> dict[str, objec
     differences: dict[str, list[list[float]]] = {
         each.name: [[] for _ in range(samples)] for each in options[1:]
     }
-    sampling = scenario.worlds  # type: ignore[attr-defined]  # the name that the last release knows
     began = time.process_time()
     for sample in range(samples):
-        sampled, _ = apply_parameter_sample(options, 0, scenario.seed, sample, sampling)
+        sampled, _ = apply_parameter_sample(options, 0, scenario.seed, sample, scenario.parameter_sampling)
         for seed in seeds:
             results = project_options(
                 sampled, 0, seed=seed, replication=sample, target_wait_min=scenario.target_wait_min
