@@ -1,4 +1,4 @@
-"""Check what ruff and mypy do not: the density of functions, the C code and the scripts of the pages.
+"""Check what ruff and mypy do not: dense functions, reads by polars, the C code and the pages' scripts.
 
 Run by ``make check``. The files in ``lint/older-files.txt`` are exempt from compiler warnings and ESLint,
 except that no shared script may use a name that a page defines. ESLint is installed by npm into
@@ -27,6 +27,10 @@ ROOT = Path(__file__).resolve().parents[1]
 SETTINGS = ROOT / "tools/lint"
 ESLINT_HOME = ROOT / "build/lint"
 MAX_COMPLEXITY = 30
+LITERAL_READERS = "utils/polars_files.py"
+POLARS_READER = re.compile(r"(?:pl|polars)\.(?:read|scan)_\w+")
+IN_MEMORY_READS = {("utils/files.py", "read_parquet_metadata"), ("answer/records/replaying.py", "scan_ipc")}
+"""The modules that may use one other reader of polars, because they give it no path."""
 
 
 def list_older_files(source: Path) -> set[Path]:
@@ -52,6 +56,17 @@ def find_dense_functions(source: Path) -> Iterator[str]:
             if complexity > MAX_COMPLEXITY:
                 problem = f"{node.name} has complexity {complexity}, over {MAX_COMPLEXITY}"
                 yield f"{path}:{node.lineno}: {problem}; split it into named stages"
+
+
+def find_unguarded_reads(source: Path) -> Iterator[str]:
+    """Yield a message for each direct use of a reader of polars, which would take a path for a pattern."""
+    for path in sorted({*source.rglob("*.py")} - {source / LITERAL_READERS}):
+        module = path.relative_to(source).as_posix()
+        for node in ast.walk(ast.parse(path.read_bytes())):
+            if not (isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name)):
+                continue
+            if POLARS_READER.fullmatch(ast.unparse(node)) and (module, node.attr) not in IN_MEMORY_READS:
+                yield f"{path}:{node.lineno}: {node.attr} expands patterns in a path; use {LITERAL_READERS}"
 
 
 def find_c_warnings(source: Path) -> Iterator[str]:
@@ -122,7 +137,7 @@ def find_script_problems(source: Path) -> Iterator[str]:
 def main() -> int:
     """Print all problems, and return the exit code."""
     source = ROOT / "src/journeysim"
-    problems = [*find_dense_functions(source), *find_c_warnings(source)]
+    problems = [*find_dense_functions(source), *find_unguarded_reads(source), *find_c_warnings(source)]
     if shutil.which("node") and shutil.which("npm"):
         problems += find_script_problems(source)
     else:

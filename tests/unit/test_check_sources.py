@@ -1,4 +1,4 @@
-"""`make check` finds dense functions, and faults in newer C files and scripts."""
+"""`make check` finds dense functions, unguarded reads, and faults in newer C files and scripts."""
 
 import shutil
 
@@ -17,6 +17,17 @@ def test_boolean_operators_count_towards_complexity(tmp_path):
     write_files(tmp_path, {"dense.py": "class Dense:\n" + "".join(methods)})
     (problem,) = check_sources.find_dense_functions(tmp_path)
     assert "dense.py:3: of_31 has complexity 31" in problem
+
+
+def test_only_one_module_may_use_the_readers_of_polars(tmp_path):
+    files = {
+        "utils/polars_files.py": "pl.read_csv(path, glob=False)",
+        "tables/guarded.py": "read_csv(path).read_text()  # not pl.read_csv(path)",
+        "tables/new.py": "\nparts = map(pl.scan_parquet, paths)",
+    }
+    write_files(tmp_path, files)
+    (problem,) = check_sources.find_unguarded_reads(tmp_path)
+    assert "new.py:2: scan_parquet expands patterns" in problem
 
 
 @pytest.mark.slow

@@ -20,6 +20,7 @@ from journeysim.market.customers.state import OURS
 from journeysim.running.older_runs import add_missing_step_columns
 from journeysim.running.store import RunFolder
 from journeysim.scenario.scenario import Option, resolve_option_name
+from journeysim.utils.polars_files import scan_parquet
 from journeysim.utils.units import MINUTES_PER_DAY
 
 
@@ -250,7 +251,7 @@ def scan_steps(run: Run) -> pl.LazyFrame:
         )
     if run.folder is None:
         return run.steps.lazy()
-    steps = add_missing_step_columns(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
+    steps = add_missing_step_columns(scan_parquet(RunFolder(run.folder).steps_files()))
     return run._add_node_ids(steps.filter(pl.col("replication") < run.scenario.replications))
 
 

@@ -22,6 +22,7 @@ from journeysim.running.caches import MEMORY, get_limit_bytes
 from journeysim.running.option_keys import RunKeys
 from journeysim.running.store import Chunk, RunFolder
 from journeysim.utils.files import write_json
+from journeysim.utils.polars_files import read_parquet
 
 OFFER_FILE = "reuse.json"
 UNUSABLE = (JourneySimError, OSError, LookupError, TypeError, ValueError, pl.exceptions.PolarsError)
@@ -79,7 +80,7 @@ def _open_saved_results(folder: RunFolder) -> EarlierResults:
         content = path.read_bytes()
         if zlib.crc32(content) != checksums[path.name]:
             raise LookupError(path)
-        return pl.read_parquet(content)
+        return read_parquet(content)
 
     return EarlierResults(keys, folder.committed(), read)
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from journeysim.utils.deferred import pl
 from journeysim.utils.files import replace_atomically
+from journeysim.utils.polars_files import protect_path
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"
 """The start of a cell that a spreadsheet would evaluate, after any escaping apostrophes."""
@@ -54,7 +55,7 @@ def write_csv(
             )
         columns.append(column.alias(_NEEDS_ESCAPE.sub(r"'\1", name)))
     with replace_atomically(path) as temporary:
-        rows.select(columns).sink_csv(temporary, **options)
+        rows.select(columns).sink_csv(protect_path(temporary), **options)
 
 
 def escape_formulas(texts: pl.Expr) -> pl.Expr:

@@ -34,6 +34,7 @@ from journeysim.tables.spreadsheets import (
     require_encoding,
 )
 from journeysim.utils.deferred import pl
+from journeysim.utils.polars_files import read_csv
 
 NUMBERED_COLUMN = "column {}"
 """The name of a column without a heading, by its position from 1."""
@@ -160,7 +161,7 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, pl
             lines[at], widths[at] = separator.join(headings), width
             remarks.pop(at, None)
     content = lines.str.join("\n").item()
-    grid = pl.read_csv(
+    grid = read_csv(
         f"{separator * width}\n{content}".encode(),
         separator=separator,
         infer_schema=False,

@@ -14,6 +14,7 @@ from pathlib import Path
 import polars as pl
 
 from journeysim.utils.files import make_folder, make_write_error, replace_atomically
+from journeysim.utils.polars_files import protect_path, scan_parquet
 
 KeepPart = Callable[[pl.DataFrame], pl.LazyFrame]
 """A function that holds a part of a table until the whole is read, in memory or on disk."""
@@ -22,7 +23,7 @@ KeepPart = Callable[[pl.DataFrame], pl.LazyFrame]
 def stream_parquet(path: Path, table: pl.DataFrame | pl.LazyFrame) -> None:
     """Write a table to a Parquet file atomically, or raise `StoppedEarly`."""
     with replace_atomically(path) as temporary, _report_failed_write(path):
-        table.lazy().sink_parquet(temporary)
+        table.lazy().sink_parquet(protect_path(temporary))
 
 
 @contextmanager
@@ -42,8 +43,8 @@ def keep_parts_beside(output: Path) -> Iterator[KeepPart]:
     def keep(part: pl.DataFrame) -> pl.LazyFrame:
         with _report_failed_write(output):
             path = Path(open_folder(), f"{next(numbers)}.parquet")
-            part.write_parquet(path, compression="lz4", statistics=False)
-        return pl.scan_parquet(path, glob=False)
+            part.write_parquet(protect_path(path), compression="lz4", statistics=False)
+        return scan_parquet(path)
 
     with ExitStack() as stack:
         yield keep

@@ -11,8 +11,6 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
-import polars as pl
-
 from journeysim.animation.ending import build_town_data
 from journeysim.answer.run_result import Run
 from journeysim.errors import StoppedEarly
@@ -21,6 +19,7 @@ from journeysim.teach.lesson_loader import Lesson
 from journeysim.teach.progress import ProgressFactory
 from journeysim.teach.summary_screen import hash_wording
 from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.polars_files import read_parquet
 
 SAVED_TOWNS_FOLDER = Path("data") / "towns"
 """The cache of towns, relative to the scenario's folder, with one file for each lesson."""
@@ -82,7 +81,7 @@ class TownArchive:
 
     def _restore_run(self) -> Run:
         count = self._saved["replications"]
-        metrics = pl.read_parquet(base64.b64decode(self._saved["metrics"]))
+        metrics = read_parquet(base64.b64decode(self._saved["metrics"]))
         return Run(self._scenario.overridden(count), self._saved["engine"], None, metrics, count)
 
     def _read(self) -> dict[str, Any]:

@@ -51,6 +51,7 @@ from journeysim.tables.plain_text import format_short_list
 from journeysim.tables.rows import DataFile
 from journeysim.tables.spreadsheets import RawTable, read_parquet_columns
 from journeysim.tables.timestamps import NEARLY_ALL_SHARE, parse_times
+from journeysim.utils.polars_files import read_csv, read_parquet
 
 _TIME_COLUMNS = ("queued", "start", "end", "left")
 _TICKET_TO_STEP_COLUMNS = {
@@ -455,7 +456,7 @@ def read_own_steps(
     outcome : the column with each case's result, if the map should have outcomes.
     """
     parts = [
-        pl.read_parquet(path) if path.suffix.lower() == ".parquet" else _read_exported_csv(path)
+        read_parquet(path) if path.suffix.lower() == ".parquet" else _read_exported_csv(path)
         for path in paths
     ]
     columns = [name for name in (*STEPS_COLUMNS, "branch") if name != CASE_OUTCOME]
@@ -495,7 +496,7 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
     }
     separator = ";" if ";" in _read_first_line(path) else ","
     try:
-        steps = pl.read_csv(path, separator=separator, decimal_comma=separator == ";", schema_overrides=types)
+        steps = read_csv(path, separator=separator, decimal_comma=separator == ";", schema_overrides=types)
         # Excel would round long numbers, so exports for Excel write them as text, such as
         # ="1234567890123456".
         steps = steps.with_columns(pl.col(ids).str.strip_chars('="').cast(pl.Int64))
