@@ -116,7 +116,7 @@ install_with_uv() {
 }
 
 # The C library needs no packages, so it compiles while they download. If that fails, the build hook
-# tries again and reports why.
+# tries again with ziglang's compiler, and reports any error.
 compile_library() {
     "$venv/bin/python" -c 'import runpy
 build = runpy.run_path("src/journeysim/compiled/build.py")
@@ -124,18 +124,18 @@ build["compile_variants"](build["get_library_path"]())'
 }
 if [ "$lock" = requirements.lock ]; then
     compile_library >/dev/null 2>&1 &
+    compiling=$!
 fi
 
 echo "Installing the packages in $lock into $venv"
 install_with_uv >"$log" 2>&1 || install_with_pip
 
 if [ "$lock" = requirements.lock ]; then
-    if ! echo 'int main(void) { return 0; }' | ${CC:-cc} -x c -o "$venv/compiled" - 2>/dev/null; then
-        echo "Installing a C compiler, as this machine has none (100 MB)"
+    if ! wait "$compiling"; then
+        echo "Installing a C compiler, as this machine has none that works (100 MB)"
         $pip --require-hashes -r requirements-compiler.lock >"$log" 2>&1 || fail
     fi
     echo "Installing journeysim itself"
-    wait
     $pip --no-build-isolation --editable . >"$log" 2>&1 || fail
     # Do a small run now to compile the imported modules, so that the user's first run starts quickly.
     "$venv/bin/python" -m journeysim run journeys/classic-bank.yaml --replications 2 --runs-dir "$venv/first" >"$log" 2>&1 || true

@@ -258,6 +258,20 @@ def test_installer_falls_back_from_uv_to_pip(tmp_path, root, settings, uv_code, 
     assert (tmp_path / "calls").read_text().split() == installers
 
 
+@pytest.mark.parametrize("compiles", [True, False])
+def test_installer_fetches_a_compiler_if_the_library_does_not_compile(tmp_path, root, compiles):
+    write_program(tmp_path / "tools/install.sh", (root / "tools/install.sh").read_text())
+    python = (
+        f'case "$*" in *compile_variants*) exit {int(not compiles)};; *compiler.lock) touch fetched;; esac'
+    )
+    write_program(tmp_path / ".venv/bin/python", python)
+    write_program(tmp_path / "bin/sleep", "")
+    (tmp_path / "requirements.lock").write_text("simpy==1\n")
+    environment = {"PATH": f"{tmp_path}/bin:/usr/bin:/bin", "PYTHON": "false", "CC": "true"}
+    subprocess.run([tmp_path / "tools/install.sh"], env=environment, check=True)
+    assert (tmp_path / "fetched").exists() != compiles
+
+
 def test_a_package_that_the_distribution_lacks_does_not_block_the_others(tmp_path, root):
     stand_ins = {
         "find": "",
