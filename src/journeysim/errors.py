@@ -6,6 +6,7 @@
     ├── InputError              the input is invalid; lists all problems          (exit code 2)
     │   └── ClusterUnavailableError     no scheduler or no worker responds        (3 with --resume)
     ├── StoppedEarly            work was interrupted; finished results are saved  (exit code 3)
+    ├── EngineMismatchError     the C engine and SimPy gave different steps       (exit code 1)
     ├── RouteError              a simulated visit was caught in a routing loop    (exit code 2)
     └── RuleError               a custom rule returned an invalid value           (exit code 2)
 """
@@ -218,6 +219,10 @@ class StoppedEarly(JourneySimError):
 
 
 OUT_OF_MEMORY_MESSAGE = gettext_noop("out of memory: use fewer --jobs, or raise the memory limit (ulimit -v)")
+
+
+class EngineMismatchError(JourneySimError):
+    """An internal error for a day on which the C engine's steps differ from those of SimPy."""
 
 
 class RouteError(JourneySimError):

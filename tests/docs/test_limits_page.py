@@ -64,6 +64,7 @@ CONSTANTS = {
     "A state's `months`, `within_months`": "market.parameters.state_schema._Months",
     "A state's `churn_factor`, `margin_factor`": "market.parameters.state_schema._Factor",
     "Closed days on which channels and back offices work": "journey.checks.own_shifts.MAX_CLOSED_DAYS",
+    "Steps of a day that SimPy checks": "branch.engines.day_check.MAX_CHECKED_STEPS",
     "People told at a time": "market.word_of_mouth.stories._MAX_AUDIENCE",
     "Retellings in a custom propagation model": "market.word_of_mouth.custom_rules._MAX_HOPS",
     "Custom service time, days (longer patience is infinite)": (

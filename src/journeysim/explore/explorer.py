@@ -15,6 +15,7 @@ from numbers import Integral
 from typing import Any, Self
 
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
+from journeysim.branch.engines.day_check import check_days
 from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.explore.estimates import build_branch_figures
 from journeysim.explore.evaluation import Evaluation
@@ -130,7 +131,8 @@ class Explorer:
         self._original = baseline  # keeps the settings that only the scenario's own model accepts
         self._baseline = baseline if model is None else baseline.with_model(model)
         self._jobs = jobs
-        self._today = preview_branch(baseline.scenario, make_checkpoint())
+        with check_days([{baseline.scenario.options[-1].name}]):
+            self._today = preview_branch(baseline.scenario, make_checkpoint())
         self._sliders = list_sliders(baseline.scenario.baseline_option, self._today.utilisation)
         self._lock = threading.RLock()
         self._cancellation = threading.Event()  # of the latest request

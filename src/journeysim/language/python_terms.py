@@ -6,9 +6,9 @@ import json
 import re
 
 _SAME_NAME = (
-    "alpha budget confirm-replications date-order jobs map max-replications max-staff measure metric "
-    "min-difference min-replications min-staff option period replication replications roster set shifts "
-    "sick since table tickets until values vary week"
+    "alpha budget confirm-replications date-order engine jobs map max-replications max-staff measure "
+    "metric min-difference min-replications min-staff option period replication replications roster set "
+    "shifts sick since table tickets until values vary week"
 )
 _ARGUMENTS = {flag: f"{flag.replace('-', '_')}=" for flag in _SAME_NAME.split()} | {
     "branch": "place=",
@@ -27,7 +27,7 @@ _ARGUMENTS = {flag: f"{flag.replace('-', '_')}=" for flag in _SAME_NAME.split()}
     "timezone": "zone=",
 }
 _SETTING = r"""'[^'=]+=[^']*'|"[^"=]+=[^"]*"|[\w.]+=(?:[^\s,;:.)，；。）]|\.(?=\w))+(?: min\b)?"""
-_VALUE = r"\d+|[A-Z]{2,}|\w+/\w+|[dmy]{3}|day|month|percent|remaining|lost|cumulative|renewed"
+_VALUE = r"\d+|[A-Z]{2,}|\w+/\w+|[dmy]{3}|day|month|percent|remaining|lost|cumulative|renewed|simpy"
 _TERMS = re.compile(
     r"(?P<command>\b(?:journeysim|dask)\s+[a-z-]+\s[^,;`\n，；。]*)"
     r"|(?P<origin>^--set\s(?=[^\n]*?: ))"

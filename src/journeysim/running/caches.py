@@ -84,6 +84,13 @@ class FolderCache:
                 finally:
                     unfinished.unlink(missing_ok=True)
 
+    def discard(self, prefix: str) -> None:
+        """Remove the entries whose keys begin with a prefix."""
+        with contextlib.suppress(OSError, RuntimeError):
+            for path in locate_cache_folder().iterdir():
+                if path.name.startswith(prefix) and _ENTRY_NAME.fullmatch(path.name):
+                    path.unlink(missing_ok=True)
+
     def evict(self) -> None:
         """Remove the entries that are too old or exceed the limit. This examines the whole folder."""
         with contextlib.suppress(OSError, RuntimeError):
@@ -129,6 +136,11 @@ class MemoryCache:
             excess = sum(each for _content, each in self._entries.values()) - limit
             while excess > 0:
                 excess -= self._entries.pop(next(iter(self._entries)))[1]
+
+    def discard(self, prefix: str) -> None:
+        """Remove the entries whose keys begin with a prefix."""
+        with self._lock:
+            self._entries = {key: each for key, each in self._entries.items() if not key.startswith(prefix)}
 
 
 MEMORY = MemoryCache()

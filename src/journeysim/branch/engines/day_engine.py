@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from journeysim.branch.engines import simpy_engine
 from journeysim.branch.engines.custom_processes import AttachedProcesses
 from journeysim.branch.engines.custom_rules import OwnRules
+from journeysim.branch.engines.day_check import check_batch
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan
@@ -47,5 +48,6 @@ class DayEngine(NamedTuple):
             )
         else:
             steps, records = self.simulate_visits(draws.plan, draws), None
+            check_batch(days, draws, steps)
         ((draws, steps),) = self.iter_realised([(days, draws)], [steps])
         return EngineDay(draws, steps, records)

@@ -25,6 +25,7 @@ from journeysim.answer.tables.by_name import list_table_names
 from journeysim.answer.tables.details import (
     build_changes_tables,
     build_comparison_table,
+    list_check_remarks,
     list_findings,
     list_remarks,
 )
@@ -151,7 +152,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 def _render_details(run: Run) -> list[str]:
     """Render all remarks on the answer, and the tables of differences and of changes."""
-    lists = [*list_findings(run, "page"), *list_remarks(run, "page")]
+    lists = [*list_findings(run, "page"), *list_remarks(run, "page"), *list_check_remarks(run)]
     said = " ".join(line for _heading, lines in lists for line in lines)
     tables = drop_repeated_notes([build_comparison_table(run), *build_changes_tables(run)], said)
     sampling = [add_full_stop(describe_sampling(run)), *(() if run.stop is None else run.stop.lines())]

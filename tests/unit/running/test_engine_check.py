@@ -1,0 +1,194 @@
+"""SimPy repeats a day of the baseline and one of another option in every run of the C engine."""
+
+from dataclasses import fields, replace
+
+import pytest
+import yaml
+from tests.support.commands import journeysim as command
+
+import journeysim
+from journeysim.branch.engines import day_check, native, simpy_engine
+from journeysim.branch.engines.steps import StepArrays
+from journeysim.errors import EngineMismatchError
+from journeysim.running import caches
+from journeysim.running.workers import CAN_FORK
+
+JOURNEY = {
+    "journey": "Counter",
+    "hours": {"mon": "09:00-11:00", "wed": "09:00-11:00"},
+    "arrivals": "10 per hour",
+    "patience": "10 min",
+    "staff": {"tellers": {"count": 1, "cost_per_hour": 20}},
+    "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min"}},
+}
+OPTIONS = {"Two": {"staff.tellers.count": 2}, "Today": {}, "Three": {"staff.tellers.count": 3}}
+BRANCH = {"scenario": "S", "journey": JOURNEY, "options": OPTIONS, "baseline": "Today", "replications": 2}
+PLAIN = BRANCH | {"days": 3}
+MARKET = BRANCH | {"market": {"customers": 200, "months": 1, "warm_up_months": 2}}
+ALWAYS_OPEN = PLAIN | {"journey": JOURNEY | {"hours": {"open": "00:00", "close": "24:00"}}}
+_RETURNING = {"served_by": "tellers", "service_time": "5 min"} | {
+    "next": [{"to": "counter", "after": "2 days", "probability": 0.3}, {"to": "leave"}]
+}
+RETURNS = PLAIN | {"journey": JOURNEY | {"touchpoints": {"counter": _RETURNING}}}
+BANK = MARKET | {"market": MARKET["market"] | {"branches": {"A": {"customers": 120}, "B": {"customers": 80}}}}
+
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
+
+
+def run(scenario, **arguments):
+    return journeysim.run(scenario, **{"jobs": 1, "steps": False} | arguments)
+
+
+def list_checked(result):
+    return [day.option for day in result._checked_days]
+
+
+@pytest.fixture
+def simpy_days(monkeypatch):
+    """Return the list of the steps of every call of the SimPy engine."""
+    calls, simulate = [], simpy_engine.simulate_days
+
+    def record(*arguments, **named):
+        calls.append(simulate(*arguments, **named))
+        return calls[-1]
+
+    monkeypatch.setattr(simpy_engine, "simulate_days", record)
+    return calls
+
+
+def plant_difference(monkeypatch, column="released", tellers=None):
+    """Make the C engine wrong in one step of each batch, or only of batches with so many tellers."""
+    simulate = native.simulate_days
+
+    def simulate_wrongly(plan, draws, rules=None):
+        steps = simulate(plan, draws, rules)
+        if tellers not in (None, steps.server.max(initial=0)):
+            return steps
+        wrong = getattr(steps, column).copy()
+        wrong[:1] += 1
+        return replace(steps, **{column: wrong})
+
+    monkeypatch.setattr(native, "simulate_days", simulate_wrongly)
+
+
+@pytest.mark.parametrize(
+    "scenario",
+    [
+        PLAIN,
+        ALWAYS_OPEN,
+        *(pytest.param(each, marks=pytest.mark.slow) for each in (RETURNS, MARKET, BANK)),
+    ],
+    ids=["plain", "always open", "returns", "market", "branches"],
+)
+def test_a_run_checks_two_days_and_stops_at_a_difference(scenario, simpy_days, monkeypatch):
+    result = run(scenario)
+    assert list_checked(result) == ["Today", "Two"]
+    assert sorted(day.steps for day in result._checked_days) == sorted(each.visit.size for each in simpy_days)
+    assert result.metrics.equals(run(scenario, engine="simpy").metrics)
+    plant_difference(monkeypatch)
+    with pytest.raises(EngineMismatchError, match=r'\(released\)(.|\n)*engine="simpy"'):
+        run(scenario)
+
+
+def test_the_checked_day_is_the_first_of_the_results():
+    result = run(PLAIN, steps=True)
+    first = result.steps.filter(replication=0, day=0)
+    assert result._checked_days == tuple(
+        (name, first.filter(option=name).height) for name in ("Today", "Two")
+    )
+
+
+@pytest.mark.parametrize("column", [each.name for each in fields(StepArrays) if each.name != "effects"])
+def test_every_column_is_compared(column, monkeypatch):
+    plant_difference(monkeypatch, column)
+    with pytest.raises(EngineMismatchError, match=column):
+        run(PLAIN)
+
+
+@pytest.mark.slow
+def test_threads_for_branches_do_not_hide_the_day():
+    assert list_checked(run(BANK, replications=1, jobs=2)) == ["Today", "Two"]
+
+
+def test_a_long_day_is_skipped(simpy_days, monkeypatch):
+    monkeypatch.setattr(day_check, "MAX_CHECKED_STEPS", 5)
+    assert list_checked(run(PLAIN)) == simpy_days == []
+
+
+def test_custom_rules_are_not_called_twice(simpy_days):
+    class Slow(journeysim.OwnRules):
+        def service_min(self, visit, touchpoint):
+            return None
+
+    assert list_checked(run(PLAIN, rules=Slow())) == simpy_days == []
+
+
+def test_simpy_does_not_check_itself():
+    assert list_checked(run(PLAIN, engine="simpy")) == []
+
+
+def test_variants_share_one_check(simpy_days):
+    run(PLAIN, variants={"calm": {"set": {"patience": "20 min"}}, "rushed": {"set": {"patience": "5 min"}}})
+    assert len(simpy_days) == 2
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+@pytest.mark.parametrize("scenario", [PLAIN, MARKET], ids=["plain", "market"])
+def test_reused_options_are_not_claimed(scenario):
+    run(scenario)
+    assert list_checked(run(scenario)) == []
+    assert list_checked(run(scenario | {"options": OPTIONS | {"Four": {"staff.tellers.count": 4}}})) == [
+        "Four"
+    ]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+@pytest.mark.parametrize("jobs", ["1", *["2"] * CAN_FORK])
+@pytest.mark.parametrize("scenario", [PLAIN, MARKET], ids=["plain", "market"])
+def test_a_difference_keeps_no_results_and_its_advice_works(scenario, jobs, tmp_path, monkeypatch):
+    options = {name: OPTIONS[name] for name in ("Today", "Two")}  # the baseline passes, and is saved first
+    (tmp_path / "s.yaml").write_text(yaml.safe_dump(scenario | {"options": options}, sort_keys=False))
+    plant_difference(monkeypatch, tellers=2)
+    stopped = command("run", "s.yaml", "--jobs", jobs, folder=tmp_path)
+    assert (stopped.returncode, stopped.stdout) == (1, "")
+    assert 'disagree on "Two"' in stopped.stderr
+    assert "--engine simpy" in stopped.stderr
+    assert [*tmp_path.rglob("*.parquet"), *tmp_path.rglob("*.npy"), *caches.MEMORY.list_entries()] == []
+    assert command("run", "s.yaml", "--engine", "simpy", folder=tmp_path).returncode == 0
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+def test_a_difference_discards_the_stored_baselines(tmp_path, monkeypatch):
+    run(MARKET, out=tmp_path / "runs")
+    assert [*tmp_path.rglob("*.npy")]
+    plant_difference(monkeypatch)
+    with pytest.raises(EngineMismatchError):
+        run(MARKET, out=tmp_path / "runs", replications=3)
+    assert [*tmp_path.rglob("*.npy")] == []
+    assert len([*tmp_path.rglob("chunks/metrics-*")]) == 2  # those that passed their own check
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
+def test_details_say_what_was_checked_only_when_it_was(tmp_path):
+    (tmp_path / "s.yaml").write_text(yaml.safe_dump(PLAIN, sort_keys=False))
+    fresh, again = (command("run", "s.yaml", "--details", folder=tmp_path).stdout for _ in range(2))
+    assert 'SimPy repeated the visits of one day in "Today" and one in "Two"' in " ".join(fresh.split())
+    assert "SimPy" not in again
+
+
+@pytest.mark.slow
+def test_a_search_checks_once(simpy_days, tmp_path):
+    (tmp_path / "s.yaml").write_text(yaml.safe_dump(PLAIN, sort_keys=False))
+    assert command("best", "s.yaml", "--jobs", "1", folder=tmp_path).returncode == 0
+    assert len(simpy_days) == 2
+
+
+@pytest.mark.slow
+def test_the_live_page_checks_its_first_preview(monkeypatch):
+    plant_difference(monkeypatch)
+    with pytest.raises(EngineMismatchError):
+        journeysim.Explorer(PLAIN)
