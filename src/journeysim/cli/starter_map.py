@@ -21,8 +21,8 @@ from journeysim.cli.guard import print_stdout
 from journeysim.cli.sketch_text import format_reading
 from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem, format_command
-from journeysim.journey.calendar.days import format_span, normalise_spans, parse_spans
-from journeysim.journey.calendar.working_days import group_by_working_day
+from journeysim.journey.calendar.days import OpeningHours, format_span, normalise_spans, parse_spans
+from journeysim.journey.calendar.working_days import WorkingDays, group_by_working_day
 from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
 from journeysim.journey.load import parse_journey
 from journeysim.journey.schema.guesses import name_rule, render_guesses
@@ -694,7 +694,7 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet], guessed:
     The opening hours and arrivals are derived from the table.
     """
     try:
-        grid = group_by_working_day(find_count_grid(sheets, 0))
+        as_listed = find_count_grid(sheets, 0)
     except DataFileError as fault:
         problem, value, hint = fault.parts
         if isinstance(fault, NoCountsError) and table.suffix.lower() in (".md", ".mmd", ".mermaid"):
@@ -709,7 +709,7 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet], guessed:
             )
             hint = join_messages([lazy_format(hint), log, lazy_format(_STEP_COLUMN_HINT)])
         raise InputError.at(str(table), problem, value, hint) from None
-    print_notes(grid.notes)
+    grid = group_by_working_day(as_listed)
     by_weekday: dict[int, list[Mapping[int, float]]] = {}
     for day, counts in grid.counts.items():
         by_weekday.setdefault(day.weekday(), []).append(counts)
@@ -717,6 +717,9 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet], guessed:
     spans = {weekday: span for weekday, span in typical.items() if span is not None}
     if not spans:
         raise InputError.at(str(table), "counts above 0 are required")
+    opening = {weekday: OpeningHours((span,), "serve") for weekday, span in spans.items()}
+    doubts = WorkingDays(lambda day: opening.get(day.weekday())).of_table(as_listed).doubts
+    print_notes(Problem(str(table), 0, 0, "", *doubt).sentence for doubt in doubts)
     commonest_first = sorted(group_weekdays(spans).items(), key=lambda item: -len(item[1]))
     hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in commonest_first}
     peak_rate = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))

@@ -15,6 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import get_known_names, normalise_name
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.spreadsheets import Cell
+from journeysim.tables.time_zones import split_zone
 from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS
 
 DateOrder = Literal["dmy", "mdy", "ymd"]
@@ -92,11 +93,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
     days: dict[int, date] = {}
     slashed: dict[int, AmbiguousDate] = {}
     for at, cell in enumerate(row):
-        if (
-            cell is None
-            or (isinstance(cell, float) and cell < _MIN_NUMERIC_DATE)
-            or _TIMESTAMP.search(str(cell))
-        ):
+        if cell is None or (isinstance(cell, float) and cell < _MIN_NUMERIC_DATE) or _has_time(str(cell)):
             continue
         if isinstance(cell, date):
             days[at] = cell.date() if isinstance(cell, datetime) else cell
@@ -122,6 +119,11 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
         if day := _make_date(year, *((second, first) if order == "dmy" else (first, second))):
             days[at] = day
     return dict(sorted(days.items()))
+
+
+def _has_time(text: str) -> bool:
+    """Return whether a date comes with a time other than midnight, ignoring an offset such as +01:00."""
+    return bool(_TIMESTAMP.search(text) and _TIMESTAMP.search(split_zone(text)[0]))
 
 
 def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:

@@ -174,3 +174,35 @@ def test_arrival_rates_are_estimated_from_dated_counts() -> None:
         "    pay day: 2.00  # 1 day",
         "  day_cv: 0.47",
     ]
+
+
+def list_rows(*gaps: str) -> str:
+    """Return counts from 09:00 to 12:00 on two Mondays and a Tuesday, without the rows that start so."""
+    rows = (f"2027-02-{day:02} {hour:02}:00,24\n" for day in (1, 2, 8) for hour in (9, 10, 11))
+    return "time,visits\n" + "".join(row for row in rows if not row.startswith(gaps))
+
+
+def read_rows(folder: Path, text: str, hours: Any) -> Journey:
+    (folder / "t.csv").write_text(text, encoding="utf-8")
+    return read(folder, arrivals={"counts": {"file": "t.csv"}}, hours=hours)
+
+
+def test_a_missing_row_counts_as_zero_with_advice_that_works(tmp_path: Path) -> None:
+    text, hours, later = list_rows("2027-02-01 10"), {"mon-tue": "09:00-12:00"}, date(2027, 2, 15)
+    journey = read_rows(tmp_path, text, hours)
+    assert dict(journey.per_hour_on(later))[600] == 12
+    (warning,) = journey.warnings
+    assert "counted as 0 (2027-02-01 10:00); to mark a time as unknown, add its row" in str(warning)
+    journey = read_rows(tmp_path, f"{text}2027-02-01 10:00,\n", hours)
+    assert {rate for minute, rate in journey.per_hour_on(later) if minute < 720} == {24}
+    assert "counted as 0" not in str(journey.warnings)
+
+
+def test_closed_hours_need_no_rows(tmp_path: Path) -> None:
+    hours = {"mon": "09:00-12:00", "tue": "09:00-11:00"}
+    assert not read_rows(tmp_path, list_rows("2027-02-02 11"), hours).warnings
+
+
+def test_opening_hours_beyond_the_table_are_reported(tmp_path: Path) -> None:
+    (warning,) = read_rows(tmp_path, list_rows(), {"mon": "08:00-12:15", "tue": "09:00-15:00"}).warnings
+    assert "nobody arrives then, found mon 08:00-09:00, tue 12:00-15:00, hint" in str(warning)

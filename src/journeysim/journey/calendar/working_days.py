@@ -89,7 +89,7 @@ class WorkingDays:
         """Regroup a table of arrival counts by working day, which may run past midnight.
 
         A column is read as a calendar date or weekday, unless reading it as one night puts more of the counts
-        within the opening hours. Unknown counts are reported only for times at which the branch is open.
+        within the opening hours. Gaps are reported only for times at which the branch is open.
         """
         working = self._for_typical_week() if grid.counts.keys() <= set(REFERENCE_WEEK) else self
         by_calendar = working._regroup_by_working_day(grid.counts)
@@ -99,10 +99,11 @@ class WorkingDays:
             for hours in (working._hours_on(day),)
         }
         counts = min(by_calendar, by_night, key=working._sum_outside_hours)
-        unknown = tuple(
-            (day, at) for day, at in grid.unknown if working._is_count_missing(day, at, grid, counts)
+        unknown, filled = (
+            tuple((day, at) for day, at in gaps if working._is_count_missing(day, at, grid, counts))
+            for gaps in (grid.unknown, grid.filled)
         )
-        return replace(grid, counts=counts, unknown=unknown)
+        return replace(grid, counts=counts, unknown=unknown, filled=filled)
 
     def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
         """Convert rosters from calendar dates to working days, which may pass midnight.

@@ -42,6 +42,8 @@ from journeysim.journey.schema.touchpoints import Queue, find_skippable_touchpoi
 from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import Span, parse_loose_date
+from journeysim.tables.grids.count_tables import CountGrid
+from journeysim.tables.plain_text import format_short_list
 from journeysim.utils.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 MAX_PER_HOUR = 100_000
@@ -563,6 +565,13 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         )
         for table_warning in grid.doubts:
             checker.warn(loc, *table_warning)
+        if uncounted := _list_uncounted_hours(journey, grid, dates):
+            checker.warn(
+                loc,
+                gettext_noop("the table has no counts for some opening hours, so nobody arrives then"),
+                format_short_list(uncounted),
+                gettext_noop("add counts for these times, even if they are 0"),
+            )
     if arrivals.day_factor is not None and arrivals.day_of_week is not None:
         checker.error(
             ("arrivals", "day_of_week"),
@@ -594,6 +603,22 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     if not has_invalid:
         _warn_if_no_arrivals(checker, dates)
         _warn_of_ignored_arrival_keys(checker)
+
+
+def _list_uncounted_hours(journey: Journey, grid: CountGrid, dates: Sequence[date]) -> list[str]:
+    """List the opening hours before a weekday's first count and after its last, if they fill a time slot."""
+    gaps = {
+        (day.weekday(), start, end)
+        for day, hours in journey.hours_of(dates).items()
+        if (steps := grid.per_hour_on(day))
+        for opens, closes in hours.spans
+        for start, end in ((opens, min(steps[0][0], closes)), (max(steps[-1][0], opens), closes))
+        if end - start >= grid.slot_min
+    }
+    return [
+        lazy_format("{} {}", lazy_format(WEEKDAYS[weekday]), f"{format_time(start)}-{format_end_time(end)}")
+        for weekday, start, end in sorted(gaps)
+    ]
 
 
 def _check_arrival_source(checker: MapChecker) -> None:

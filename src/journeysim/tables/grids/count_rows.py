@@ -6,12 +6,13 @@ Both layouts become a table with one row per time and one column per day, which 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, time
 from functools import lru_cache
 from itertools import islice, pairwise
 
+from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import (
     RANGE_SEPARATOR,
     format_day,
@@ -23,6 +24,7 @@ from journeysim.tables.column_names import find_longest_word, get_known_names, n
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
+from journeysim.tables.time_zones import split_zone
 from journeysim.utils.units import MINUTES_PER_DAY
 
 Cells = Sequence[Cell]
@@ -31,7 +33,9 @@ RowTimes = Mapping[int, tuple[date, int]]
 
 _QUARTER_MINUTES = {0.0: 0, 0.15: 15, 0.25: 15, 0.3: 30, 0.5: 30, 0.45: 45, 0.75: 45}
 """The minutes meant by the fractional part of a numeric time, such as 8.30 or 8.5."""
-_CLOCK = r"\d{1,2}[:.]\d\d(?:[:.]\d\d)?(?: ?[AaPp][Mm])?"
+_FRACTION = r"(?<=:\d\d:\d\d)[.,]\d+"
+"""A pattern for the fraction of a second in a time of day."""
+_CLOCK = rf"\d{{1,2}}[:.]\d\d(?:[:.]\d\d)?(?:{_FRACTION})?(?: ?[AaPp][Mm])?"
 _DATE_AND_TIME = re.compile(
     rf"(.*[\d日])(?:T|,? +|(?<=日))({_CLOCK}(?:(?:{RANGE_SEPARATOR.pattern}){_CLOCK})?)"
 )
@@ -43,6 +47,7 @@ _MIN_HOUR_ROW_SHARE = 0.9
 """Minimum share of dated rows that must hold an hour if the heading does not identify the column."""
 NOON_MIN = MINUTES_PER_DAY // 2
 _MAX_LUNCH_MIN = 180
+_LATEST_CLOCK_CHANGE_MIN = 4 * 60
 
 
 @dataclass(frozen=True)
@@ -51,9 +56,10 @@ class DayColumnTable:
 
     rows: Sequence[Cells]  # starting with the header row
     days: Mapping[int, date]  # by column index
-    notes: tuple[str, ...] = ()  # which of the original columns were used
+    notes: tuple[str, ...] = ()  # which of the original columns were used, and how their times were read
     omitted: tuple[str, ...] = ()  # original rows that have counts but no day or time
     unused: Sequence[str] = ()  # the titles, remarks and columns of text
+    filled: tuple[tuple[date, int], ...] = ()  # the date and minute of each count that had no original row
 
 
 def is_number(cell: Cell) -> bool:
@@ -74,8 +80,21 @@ def parse_time_cell(cell: Cell) -> int | None:
 
 @lru_cache(10_000)
 def _parse_time_text(text: str) -> int | None:
-    span = parse_time_range(text)
-    return parse_time_of_day(text) if span is None else span[0]
+    # The end of 09:00-10:00 passes for an offset, which does no harm because only the start matters.
+    plain = re.sub(_FRACTION, "", split_zone(text)[0])
+    span = parse_time_range(plain)
+    return parse_time_of_day(plain) if span is None else span[0]
+
+
+def describe_zone(cells: Iterable[Cell]) -> tuple[str, ...]:
+    """Return a note if the times among some cells are in UTC. Other times are local, as in a log."""
+    if {split_zone(cell)[1] for cell in cells if isinstance(cell, str)} - {None} != {0}:
+        return ()
+    return (
+        lazy_format(
+            "the times are in UTC and are not converted; if that is not local time, export local times"
+        ),
+    )
 
 
 def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
@@ -173,9 +192,9 @@ def pivot_rows(
             elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
                 texts = _name_unused_columns(others, headings, counts)
                 remarks = _list_remarks(transposed, headings, row_times)
-                return replace(
-                    _pivot(columns, counts, row_times, fill_value, choose), unused=[*texts, *remarks]
-                )
+                table = _pivot(columns, counts, row_times, fill_value, choose)
+                notes = (*table.notes, *describe_zone(columns[time_at]))
+                return replace(table, notes=notes, unused=[*texts, *remarks])
     if repeated is not None:
         hint = "keep only the rows of one branch, or add the rows up"
         raise DataFileError("file", "several rows have the same day and time", format_day(repeated), hint)
@@ -183,8 +202,14 @@ def pivot_rows(
 
 
 def _find_first_data_row(columns: Sequence[Cells], dated_rows: Collection[int]) -> int:
-    """Return the first dated row with a number, skipping any title that also contains a date."""
-    return next((row for row in dated_rows if any(is_number(column[row]) for column in columns)), 0)
+    """Return the first dated row of a table, skipping any title that also contains a date."""
+    first = next((row for row in dated_rows if any(is_number(column[row]) for column in columns)), 0)
+    # The first counts can be unknown.
+    while first - 1 in dated_rows and any(
+        parse_time_cell(column[first - 1]) is not None for column in columns
+    ):
+        first -= 1
+    return first
 
 
 def _iter_row_times(
@@ -193,8 +218,21 @@ def _iter_row_times(
     """Yield each column that could hold the times of day, with the day and time that it gives each row."""
     for time_at, minutes in islice(_find_time_columns(columns, headings), _MAX_COLUMNS_TRIED):
         row_times = _combine_days_and_times(columns[day_at], day_by_row, minutes)
+        row_times = _drop_repeated_hour(row_times, columns[time_at])
         if time_at != day_at and len({minute for _, minute in row_times.values()}) > 1:
             yield time_at, row_times
+
+
+def _drop_repeated_hour(row_times: RowTimes, clocks: Cells) -> RowTimes:
+    """Drop the rows of the hour that comes again, with another UTC offset, when the clocks go back."""
+    first_offsets: dict[tuple[date, int], int | None] = {}
+    repeated = set()
+    for row, (day, minute) in row_times.items():
+        if minute < _LATEST_CLOCK_CHANGE_MIN and isinstance(clock := clocks[row], str):
+            offset_s = split_zone(clock)[1]
+            if first_offsets.setdefault((day, minute), offset_s) != offset_s:
+                repeated.add(row)
+    return {row: moment for row, moment in row_times.items() if row not in repeated}
 
 
 def _name_unused_columns(
@@ -230,21 +268,22 @@ def _pivot(
     }
     days = dict(enumerate(sorted({day for day, _ in cells}), 1))
     times = sorted({minute for _, minute in cells})
+    filled: tuple[tuple[date, int], ...] = ()
     if fill_value is not None:
         times = _fill_time_slots(times)
         # Do not fill before the first or after the last row, because those days can be incomplete.
         begins, ends = min(cells), max(cells)
         every = ((day, at) for day in days.values() for at in times)
-        cells = {**{at: fill_value for at in every if begins < at < ends}, **cells}
+        filled = tuple(at for at in every if begins < at < ends and at not in cells)
+        cells |= dict.fromkeys(filled, fill_value)
     rows = [[f"{at // 60}:{at % 60:02d}", *(cells.get((day, at)) for day in days.values())] for at in times]
     omitted = [
         " ".join(str(format_cell(column[row])) for column in columns[:3] if column[row] is not None)
         for row in range(len(columns[0]))
         if row not in row_times and any(is_number(counts[name][row]) for name in used)
     ]
-    return DayColumnTable(
-        [[None, *days.values()], *rows], days, describe_choice(used, [*counts]), tuple(omitted)
-    )
+    notes = describe_choice(used, [*counts])
+    return DayColumnTable([[None, *days.values()], *rows], days, notes, tuple(omitted), filled=filled)
 
 
 def _fill_time_slots(times: Sequence[int]) -> list[int]:
@@ -419,10 +458,15 @@ def _is_date_part_column(column: Cells, row_times: RowTimes) -> bool:
 
 def _split_date_and_time(column: Cells) -> list[Cells]:
     """Split a column of timestamps into dates and times; return any other column unchanged."""
-    parts: list[tuple[Cell, Cell]] = []
-    for cell in column:
-        match = _DATE_AND_TIME.fullmatch(cell) if isinstance(cell, str) else None
-        moment = (cell.date(), cell.time()) if isinstance(cell, datetime) else (cell, None)
-        parts.append((match[1], match[2]) if match else moment)
-    days, clocks = zip(*parts, strict=True)
-    return [days, clocks] if len(set(clocks) - {None}) > 1 else [column]
+    days, clocks = zip(*map(_split_timestamp, column), strict=True)
+    times = {parse_time_cell(clock) for clock in set(clocks)} - {None}
+    return [days, clocks] if len(times) > 1 else [column]
+
+
+def _split_timestamp(cell: Cell) -> tuple[Cell, Cell]:
+    """Return a timestamp's date and its time with any zone, or any other cell and None."""
+    if isinstance(cell, datetime):
+        return cell.date(), cell.time() if cell.tzinfo is None else f"{cell:%H:%M%z}"
+    if isinstance(cell, str) and (match := _DATE_AND_TIME.fullmatch(split_zone(cell)[0])):
+        return match[1], cell[match.start(2) :]
+    return cell, None

@@ -27,6 +27,7 @@ from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_columns import ChooseColumns, choose_arrival_columns
 from journeysim.tables.grids.count_rows import (
     DayColumnTable,
+    describe_zone,
     find_afternoon_times,
     is_number,
     merge_day_columns,
@@ -64,14 +65,15 @@ class CountGrid:
     counts: Mapping[date, Mapping[int, float]]
     slot_min: int  # length of a time slot in minutes
     left_out: tuple[str, ...]  # the titles, totals and other sheets that were ignored
-    unknown: tuple[tuple[date, int], ...]  # date and minute of each empty cell
+    unknown: tuple[tuple[date, int], ...]  # date and minute of each empty or missing cell
     people: tuple[RosterRow, ...] = ()  # the individual rows, if the table is a roster
-    notes: tuple[str, ...] = ()  # which of several numeric columns were used
+    notes: tuple[str, ...] = ()  # which of several numeric columns were used, and how the times were read
     unused: Sequence[str] = ()  # titles, remarks and columns of text, which are no reason for doubt
+    filled: tuple[tuple[date, int], ...] = ()  # date and minute of each count that is 0 for want of a row
 
     @property
     def doubts(self) -> tuple[tuple[str, str], ...]:
-        """Warnings about the parts of a table of counts that were not used.
+        """Warnings about the parts of a table of counts that were not used, or are missing.
 
         Each warning is a pair of a message and the cells concerned.
         """
@@ -81,7 +83,15 @@ class CountGrid:
             (gettext_noop("empty cells are treated as unknown, not as 0"), unknown),
         )
         messages = [(problem, format_short_list(cells)) for problem, cells in warnings if cells]
-        return (*((note, "") for note in self.notes), *messages)
+        return (*((note, "") for note in (*self.notes, *self._describe_filled())), *messages)
+
+    def _describe_filled(self) -> list[str]:
+        note = gettext_noop(
+            "times without a row are counted as 0 ({}); to mark a time as unknown, add its row and leave the "
+            "count empty"
+        )
+        slots = [_format_slot(day, minute) for day, minute in self.filled]
+        return [lazy_format(note, format_short_list(slots))] if slots else []
 
     @property
     def account(self) -> tuple[tuple[str, str], ...]:
@@ -189,6 +199,7 @@ def find_count_grid(
                 merged.unknown + grid.unknown,
                 notes=tuple(dict.fromkeys(merged.notes + grid.notes)),
                 unused=[*dict.fromkeys((*merged.unused, *grid.unused))],
+                filled=merged.filled + grid.filled,
             )
         elif any(map(any, sheet)):
             omitted.append(lazy_format("sheet {}", name))
@@ -241,12 +252,22 @@ def _find_grid_in_cells(sheet: Sheet, fill_value: float | None, choose: ChooseCo
         with_times = [(number, days) for number, days in heads if days and number < second_last[min(days)]]
         for number, days in sorted(with_times, key=lambda head: -len(head[1]))[:_MAX_HEADERS_TRIED]:
             if (grid := _build_grid(merge_day_columns(table[number:], days, choose))) is not None:
-                return replace(grid, unused=preview_rows(table[:number]))
+                zone = describe_zone(cell for row in table[number + 1 :] for cell in row[: min(days)])
+                unknown = grid.unknown if fill_value is None else (*grid.unknown, *_list_skipped_slots(grid))
+                unused = preview_rows(table[:number])
+                return replace(grid, unknown=unknown, notes=(*grid.notes, *zone), unused=unused)
     # A whole column of dates can resolve an ambiguity that a single row cannot.
     pivoted = pivot_rows(tables[1], fill_value, choose)
     if pivoted is None and first_error is not None:
         raise first_error
     return None if pivoted is None else _build_grid(pivoted)
+
+
+def _list_skipped_slots(grid: CountGrid) -> list[tuple[date, int]]:
+    """List the day and time of each slot that a table skips, as one with 09:00, 11:00 and 12:00 does."""
+    listed = {*grid._minutes, *(minute for _, minute in grid.unknown)}
+    skipped = [at for at in range(min(listed), max(listed), grid.slot_min) if at not in listed]
+    return [(day, minute) for minute in skipped for day in grid.counts]
 
 
 def _build_grid(table: DayColumnTable) -> CountGrid | None:
@@ -273,6 +294,7 @@ def _build_grid(table: DayColumnTable) -> CountGrid | None:
         tuple((day, since[minute]) for day, minute in read.unknown),
         notes=table.notes,
         unused=table.unused,
+        filled=tuple((day, since[minute]) for day, minute in table.filled if minute in since),
     )
 
 
