@@ -13,12 +13,14 @@ from journeysim.errors import Problem, suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.yaml.document import Document, Loc
-from journeysim.language import lazy_format
+from journeysim.language import join_names, lazy_format
 from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list
 from journeysim.market.network.graph import Network
 from journeysim.market.network.schema import NetworkForm
 from journeysim.market.settings import OUR_BANK_NAME, MarketFile, RivalFile
+from journeysim.tables.labels import fold_label
+from journeysim.tables.plain_text import format_short_list
 from journeysim.utils.units import IntArray
 
 _NETWORK_LOC: Loc = ("market", "network")
@@ -54,6 +56,10 @@ class MarketNetwork:
     @property
     def _has_branches(self) -> bool:
         return bool(self.scenario.data["market"].get("branches"))
+
+    @property
+    def _is_covered(self) -> bool:
+        return self.edges.size >= _MIN_COVERAGE * self.people
 
     @property
     def _our_share(self) -> float:
@@ -104,6 +110,19 @@ class MarketNetwork:
         warnings.append(self._build_problem(edges.warnings[-1][0], hint=edges.warnings[-1][1]))
         return replace(self, edges=edges)
 
+    def _find_errors(self, market: MarketFile) -> list[Problem]:
+        """Return the reasons why the network does not fit the market, or only their common cause."""
+        errors = list(self._check_size())
+        lacking = self.edges.list_ids_without_bank() if errors and _can_define_banks(market, self) else []
+        if not 0 < 2 * len(lacking) < self.edges.size:  # if most are blank, that is on purpose
+            return errors
+        problem = lazy_format(
+            "the market shares cannot be counted from the network, because some people have no bank"
+        )
+        hints = lazy_format("give their banks in the table of people"), self._suggest_shares()
+        hint = join_names(filter(None, hints), "or")
+        return [self._build_problem(problem, format_short_list(lacking), hint)]
+
     def _check_size(self) -> Iterator[Problem]:
         """Yield an error if the network names an unknown bank or has more nodes than there are customers.
 
@@ -119,23 +138,49 @@ class MarketNetwork:
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)
                 min_customers = max(min_customers, math.ceil(nodes.size / shares[name] * self._our_share))
-        hint = lazy_format("set market.customers to {} or more", min_customers)
-        if self._has_branches:
-            hint = lazy_format("give the branches at least {} customers in total", min_customers)
+        hint = self._suggest_shares() or lazy_format(
+            "raise the rivals' shares under market.rivals, or {}", self._suggest_customers(min_customers)
+        )
         for name in crowded:
             found = lazy_format(
                 "{} nodes, {} customers", self.edges.banks[name].size, round(shares[name] * self.people)
             )
             yield self._build_problem(
-                lazy_format("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
+                lazy_format("bank {} has more nodes than customers", name or OUR_BANK_NAME),
+                found,
+                hint if name else self._suggest_customers(self.edges.banks[""].size),
             )
         if not crowded and self.edges.size > self.people:
             problem = lazy_format("the network must have at most {} people", self.people)
             yield self._build_problem(problem, lazy_format("{} people", self.edges.size), hint)
 
+    def _suggest_customers(self, customers: int) -> str:
+        if self._has_branches:
+            return lazy_format("give the branches at least {} customers in total", customers)
+        return lazy_format("set market.customers to {} or more", customers)
+
+    def _suggest_shares(self) -> str:
+        """Return a hint with rivals' shares that fit the network and keep the number of our customers.
+
+        There is none unless the network covers the market and gives the bank of most people.
+        """
+        size, rivals = self.edges.size, {name: nodes.size for name, nodes in self.edges.banks.items()}
+        ours, theirs = rivals.pop("", 0), sum(rivals.values())
+        if not theirs or ours > self.customers or 2 * (ours + theirs) <= size or not self._is_covered:
+            return ""
+        people = max(size, self.customers + theirs)
+        # Rounding up leaves room for every node, and adds about 0.1% at most to the market for each rival.
+        scale = 10 ** (3 + math.ceil(math.log10(people / self.customers)))
+        shares = (
+            (name, math.ceil(scale * count * (people - self.customers) / (theirs * people)) / scale)
+            for name, count in sorted(rivals.items())
+        )
+        entries = ", ".join(f"{name}: {{share: {share:g}}}" for name, share in shares)
+        return lazy_format("set market.rivals to {}", f"{{{entries}}}")
+
     def _check_coverage(self) -> Iterator[Problem]:
         nodes = self.edges.size
-        if nodes < _MIN_COVERAGE * self.people:
+        if not self._is_covered:
             problem = lazy_format(
                 "the network covers only {:,} of the {:,} people in the market ({:.0%}); "
                 "the others have no ties",
@@ -189,10 +234,11 @@ def load_network(
         return None
     edges = replace(edges, banks=_merge_our_names(edges.banks))
     fitted, doubts = _fit_market(scenario, market, edges, shares)
-    errors = list(fitted._check_size())
+    errors = fitted._find_errors(market)
     if errors and "bank" in edges.optional:
         fitted, doubts = _fit_market(scenario, market, edges.ignore_column("bank", errors[0]), shares)
-        errors = list(fitted._check_size())
+        # If the network does not fit without its banks either, the first errors are nearer the cause.
+        errors = errors if any(fitted._check_size()) else []
     if errors:
         problems += errors
         return None
@@ -209,7 +255,7 @@ def _fit_market(
     stated = sum(branch.customers * branch.count for branch in market.branches.values()) or market.customers
     customers = stated or max(_count_customers(edges.size, 1 - sum(shares.values())), counts.get("", 0))
     fitted = MarketNetwork(scenario, edges, customers, shares, sets_shares=False)
-    if _defines_banks(market, counts, fitted):
+    if sum(counts.values()) == edges.size and _can_define_banks(market, fitted):
         counted = {name: count / edges.size for name, count in sorted(counts.items()) if name}
         as_counted = MarketNetwork(scenario, edges, counts[""], counted, sets_shares=True)
         return as_counted, list(_compare_banks(market, fitted, as_counted))
@@ -242,21 +288,22 @@ def _count_customers(people: int, our_share: float) -> int:
 def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
     """Replace the bank name "ours" with the empty string, the internal name of the user's bank.
 
-    The name is matched in any letter case. See `Market`.
+    The name is matched in any spelling. See `Market`.
     """
-    ours = [nodes for name, nodes in banks.items() if name.lower() in _OUR_NAMES]
-    rivals = {name: nodes for name, nodes in banks.items() if name.lower() not in _OUR_NAMES}
+    ours = [nodes for name, nodes in banks.items() if fold_label(name) in _OUR_NAMES]
+    rivals = {name: nodes for name, nodes in banks.items() if fold_label(name) not in _OUR_NAMES}
     return ({"": np.concatenate(ours)} if ours else {}) | rivals
 
 
-def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: MarketNetwork) -> bool:
-    """Return whether a social network file lists all customers of all banks."""
-    if market.branches or "" not in counts or len(counts) < 2 or sum(counts.values()) < stated.edges.size:
+def _can_define_banks(market: MarketFile, stated: MarketNetwork) -> bool:
+    """Return whether a social network file lists all customers of all banks, if every node has a bank."""
+    banks = stated.edges.banks.keys()
+    if market.branches or "" not in banks or len(banks) < 2:
         return False
-    has_new_rivals = not counts.keys() <= {"", *stated.shares}
+    has_new_rivals = not banks <= {"", *stated.shares}
     if has_new_rivals:
         return market.rivals is None
-    return market.customers is None or stated.edges.size >= _MIN_COVERAGE * stated.people
+    return market.customers is None or stated._is_covered
 
 
 def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
