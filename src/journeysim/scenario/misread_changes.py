@@ -12,13 +12,13 @@ from journeysim.journey.patching.restating import list_omitted_steps
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.signs import is_single_duration, is_whole_rule
 from journeysim.journey.schema.sketch import list_names
-from journeysim.journey.schema.touchpoints import RoutingRule
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS, RoutingRule
 from journeysim.journey.yaml.document import Loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, parse_duration
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.scenario.hint_lines import format_path
 from journeysim.scenario.replacements import Loss, Overreach
-from journeysim.scenario.typed_changes import is_relative
+from journeysim.scenario.typed_changes import find_adjustment, is_relative
 from journeysim.utils.units import MINUTES_PER_DAY
 
 _INCOMES = ("value", "margin_per_year")
@@ -30,6 +30,7 @@ def find_misreadings(edit: Edit, journey: Journey) -> Iterator[Overreach]:
     yield from _find_kept_steps(edit, journey)
     yield from _find_kept_groups(edit, journey)
     yield from _find_signs_in_rule(edit)
+    yield from _find_signs_in_lists(edit)
     yield from _find_rounded_delays(edit, journey)
 
 
@@ -101,7 +102,7 @@ def _find_signs_in_rule(edit: Edit) -> Iterator[Overreach]:
         return
     if isinstance(old := look_up(edit.before.data, loc), list):
         if len(old) > 1:
-            loc = (*loc, patch.value.get("name") or next(iter(get_targets(patch.value))))
+            loc = (*loc, _name_rule(patch.value))
         old = old[0] if len(old) == 1 else look_up(edit.before.data, loc)
     old = get_entries(old)
     signed = [key for key in old if is_relative(format_path((*loc, key)), patch.value.get(key))]
@@ -116,6 +117,42 @@ def _find_signs_in_rule(edit: Edit) -> Iterator[Overreach]:
         }
         alternative = lazy_format("for a new value, leave out the sign")
         yield Overreach(patch, [Loss(loc, old, effect, is_removable=False)], lines, alternative=alternative)
+
+
+def _find_signs_in_lists(edit: Edit) -> Iterator[Overreach]:
+    """Yield the signed values in a list that replace old values instead of changing them."""
+    loc = tuple(edit.patch.parts)
+    old = look_up(edit.before.data, loc)
+    signed = {
+        next(key for key in reversed(path) if key): None
+        for path, value in _iter_replacing_values(edit.patch.parts, edit.patch.value, old)
+        if "" in path and find_adjustment(format_path([*filter(None, path)]), value)
+    }
+    if signed:
+        effect = lazy_format(
+            "replaces {} despite the sign, because a list is replaced whole", join_names([*signed])
+        )
+        hint = lazy_format("for a new value, leave out the sign")
+        yield Overreach(edit.patch, [Loss(loc, old, effect, is_removable=False)], {}, lambda _: hint)
+
+
+def _iter_replacing_values(path: list[str], new: Any, old: Any) -> Iterator[tuple[list[str], Any]]:
+    """Yield each single value that takes the place of an old one, with "" for a list in its path."""
+    if isinstance(new, dict):
+        for key, value in new.items():
+            yield from _iter_replacing_values([*path, str(key)], value, get_entries(old).get(key))
+    elif isinstance(new, list):
+        items = old if isinstance(old, list) else [old]
+        for number, item in enumerate(new):
+            is_rule = path[-1] in ROUTE_KEYS and isinstance(item, dict)
+            former = look_up(items, [_name_rule(item)]) if is_rule else get_nested(items, (number,))
+            yield from _iter_replacing_values([*path, ""], item, former)
+    elif old is not None:
+        yield path, new
+
+
+def _name_rule(rule: dict[str, Any]) -> str:
+    return str(rule.get("name") or next(iter(get_targets(rule))))
 
 
 def _find_rounded_delays(edit: Edit, journey: Journey) -> Iterator[Overreach]:

@@ -116,6 +116,13 @@ def test_sign_in_a_whole_rule(path):
     assert journey.touchpoints["advice"].next[0].after == 7 * 1440
 
 
+def test_sign_in_a_list_is_reported_only_where_it_replaces_a_value():
+    (warning,) = load(f"{NEXT}: [{{to: sign, after: +2 days}}]").warnings
+    assert "replaces after despite the sign" in warning.problem
+    assert not load(f"{NEXT}: [{{to: sign, after: 2 days}}]").warnings
+    assert not load("touchpoints.counter.next: [{to: advice, after: +2 days}]").warnings
+
+
 def test_negative_value_in_place_of_an_income():
     assert follow("outcomes.sold.value: -100", "income of 900").journey.outcomes["sold"].value == 800
     cost = load(load("outcomes.sold.value: -100").warnings[0].hint.split("use ")[1])

@@ -1,6 +1,7 @@
 """What a sign means, with values worked out by hand."""
 
 import io
+import re
 from datetime import date
 
 import pytest
@@ -94,6 +95,14 @@ def patiences(plan):
         (AFTER, "-10%", delay_days, 4.95),
         (AFTER, "+20 days", delay_days, 25.5),
         ("touchpoints.advice.next", "{to: sign, after: +2 days}", delay_days, 2),
+        ("touchpoints.advice.next", "[{to: sign, after: +2 days}]", delay_days, 2),
+        ("touchpoints.advice", "{service_time: 2 min, next: [{to: sign, after: +3 days}]}", delay_days, 3),
+        (
+            "touchpoints.counter.service_time",
+            "{mixture: [{share: +0.5, of: +1 min}, {share: 0.5, of: 3 min}]}",
+            lambda plan: counter(plan).service_time.mean_min(),
+            2,
+        ),
         ("outcomes.sold.value", "-100", lambda plan: plan.outcomes["sold"].value, -100),
         ("outcomes.sold.score", "+0.1", lambda plan: plan.outcomes["sold"].score, 0.3),
         ("outcomes.sold", "{kind: success, score: +0.5}", lambda plan: plan.outcomes["sold"].score, 0.5),
@@ -113,7 +122,7 @@ def test_sign_means_the_same_by_every_way_in(path, typed, read, meant):
         ("arrivals.per_hour: -5", "0 or more is required"),
         ("staff.tellers.cost_per_hour: -1", "0 or more is required"),
         (f"{COUNT}: -10%", "a whole number is required"),
-        ("touchpoints.advice.next: [{to: sign, after: +2 days}]", "a list cannot contain a relative change"),
+        ("touchpoints.advice.next: [{to: sign, after: -2 days}]", "a duration above 0 is required"),
         (f"add: {{{AFTER}: -1 working day}}", "found -1 working day"),
     ],
 )
@@ -126,6 +135,31 @@ def test_change_without_a_clear_meaning_is_refused(entries, said):
 def test_any_number_can_be_added_to_a_new_score(amount, meant):
     plan = change(f"outcomes.sold.score: 0.1, add: {{outcomes.sold.score: {amount}}}")
     assert plan.outcomes["sold"].score == pytest.approx(meant)
+
+
+@pytest.mark.parametrize("name", ["-30", "+90 days", "+5%"])
+@pytest.mark.parametrize(
+    "entries",
+    [
+        "touchpoints.door.next: [{to: advice, when: {segment: old}}, {to: counter}]",
+        "touchpoints.counter.if_failed: [{to: sign, when: {segment: [old]}}, {to: advice, name: old}]",
+        "touchpoints.counter.next: [sign], touchpoints.advice.next: {to: sign}",
+        "touchpoints.counter.served_by: advisers, staff.tellers: {count: 2, serves: [advice]}",
+        "touchpoints.advice.served_by: [tellers, advisers]",
+    ],
+)
+def test_name_with_a_sign_is_a_name(entries, name):
+    def rename(text):
+        return re.sub(r"\b(old|sign|advisers)\b", repr(name), text)
+
+    signed = load(rename(f"options: {{X: {{{entries}}}}}"), rename(FILE))
+    for scenario in (signed, reload(signed)):
+        dumped = scenario.options[0].journey.model_dump(include={"touchpoints", "staff"})
+        assert repr(dumped) == re.sub(
+            "'(old|sign|advisers)'",
+            repr(name),
+            repr(change(entries).model_dump(include={"touchpoints", "staff"})),
+        )
 
 
 def test_grid_names_a_value_without_its_idle_sign():
