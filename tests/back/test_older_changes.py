@@ -63,6 +63,40 @@ def test_a_plain_rewrite_restores_what_was_simulated(path, saved, simulated):
     assert not opened.reread_paths
 
 
+@pytest.mark.parametrize(
+    ("own", "said"),
+    [
+        ({SERVICE: "+2 min"}, "+2 min as 2 min"),
+        ({"touchpoints.counter.patience": "+=+5 min"}, "+5 min as 5 min"),
+        ({SERVES: ["advice"]}, "[advice] as [advice, counter]"),
+        ({SERVICE: "+=+2 min"}, ""),
+        ({"touchpoints.counter.wrap_up": "+2 min"}, ""),
+        ({"touchpoints.advice.next": [{"to": "sign", "after": "+2 days"}]}, ""),
+        ({"touchpoints.advice.next": {"to": "sign", "after": "+2 days"}}, ""),
+    ],
+)
+def test_a_note_gives_the_simulated_value_only_if_the_change_now_means_another(own, said):
+    notes = [note.partition("this run simulated ")[2] for note in reopen(own).notes]
+    assert notes == ([said] if said else [])
+
+
+@pytest.mark.parametrize("name", ["+70", "+90 days"])
+def test_a_name_with_a_sign_is_neither_rewritten_nor_named(name):
+    own = {"touchpoints.counter.next": [{"to": "advice", "when": {"segment": name}}, {"to": "leave"}]}
+    text = to_yaml({"scenario": "S", "options": {"X": {"set": own}}}) + MAP.replace("old:", f"'{name}':")
+    opened = load_saved_scenario(parse_document(text, "saved"), AS_TYPED_SINCE - 1)
+    assert opened.loaded.settings["options"]["X"]["set"] == own
+    assert opened.reread_paths == opened.notes == ()
+
+
+@pytest.mark.slow
+def test_an_older_grid_is_shown_under_the_value_that_it_simulated():
+    run = journeysim.open_run(ROOT / "tests/kept/3/runs/relative-changes-32235af4")
+    (name,) = (option.name for option in run.scenario.options if option.name.endswith("=+1 min"))
+    assert run.scenario.spoken("en").wording.get_label(name) == name.replace("+", "")
+    assert any(note.endswith("simulated +1 min as 1 min") for note in run.notes)
+
+
 def test_a_current_run_is_not_rewritten():
     saved = save({SERVICE: "+1 min"})
     assert load_saved_scenario(saved, AS_TYPED_SINCE).written is saved

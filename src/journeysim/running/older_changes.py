@@ -1,7 +1,7 @@
 """The changes in a run that was saved by 1.0.0 or earlier, some of which are now read differently.
 
-Where a plain value says what was simulated, it takes the change's place. Other such changes are only named,
-because the former arithmetic is not kept.
+Where a plain value says what was simulated, it takes the change's place, and a note gives both. Other such
+changes are only named, because the former arithmetic is not kept.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import Any, NamedTuple
 
-from journeysim.errors import InputError
+from journeysim.errors import InputError, format_inline_value
 from journeysim.journey.patching.changes import read_removals
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, order_changes
@@ -21,11 +21,12 @@ from journeysim.journey.patching.paths import PathError, locate
 from journeysim.journey.patching.restating import list_omitted_steps
 from journeysim.journey.schema.other_forms import translate_path
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, sort_roster_removals_first
-from journeysim.journey.schema.signs import write_addition
+from journeysim.journey.schema.signs import parse_sign, write_addition
 from journeysim.journey.schema.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, list_names
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
-from journeysim.language import gettext_noop
+from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.market.settings import expand_branch_names
+from journeysim.running.older_runs import rewrite_values
 from journeysim.scenario.markets import select_branch_patches
 from journeysim.scenario.options import collect_option_patches, read_map, split_patches
 from journeysim.scenario.scenario import Scenario
@@ -39,6 +40,7 @@ REREAD_WARNING = gettext_noop(
     "the change to {} is now read differently: the saved numbers are unchanged, but the settings shown and "
     "any new simulation may not match them"
 )
+_REWRITE_NOTE = gettext_noop("the change to {} is now read differently: this run simulated {} as {}")
 
 
 class SavedScenario(NamedTuple):
@@ -47,6 +49,7 @@ class SavedScenario(NamedTuple):
     loaded: Scenario
     written: Document  # what it was loaded from
     reread_paths: tuple[str, ...] = ()  # of the changes that no longer give what was simulated
+    notes: tuple[str, ...] = ()  # on the changes that were rewritten as what was simulated
 
 
 class _ChangedMap(NamedTuple):
@@ -61,10 +64,14 @@ def load_saved_scenario(scenario: Document, results: int) -> SavedScenario:
     """Load the scenario that a `RESULTS` version saved, or raise `InputError` if it is damaged."""
     if results >= AS_TYPED_SINCE:
         return SavedScenario(scenario_from_document(scenario), scenario)
-    for patch in _list_settings(scenario):
+    typed = {patch.loc: patch for patch in _list_settings(scenario)}
+    for patch in typed.values():
         scenario = _put(scenario, patch.loc, _respell_durations(patch.path, patch.value))
-    scenario, reread = _review_changes(scenario)
-    return _load_without_refused(scenario, reread)
+    replays = [(changed, _replay(changed)) for changed in _list_changed_maps(scenario)]
+    scenario, reread = _review_changes(scenario, replays)
+    settings = (edit for _, edits in replays for edit in edits if edit.patch.loc in typed)
+    notes = _describe_rewrites((typed[edit.patch.loc], edit) for edit in settings)
+    return _load_without_refused(scenario, reread)._replace(notes=(*notes,))
 
 
 def _list_settings(scenario: Document) -> list[Patch]:
@@ -87,11 +94,31 @@ def _respell_durations(path: str, value: Any) -> Any:
     return change.text[1:] if value == change.text else write_addition(Patch(path, value).parts, change.text)
 
 
-def _review_changes(scenario: Document) -> tuple[Document, list[Loc]]:
+def _describe_rewrites(changes: Iterable[tuple[Patch, Edit]]) -> Iterator[str]:
+    """Yield a note for each path whose saved changes would now do something else than they did."""
+    values = defaultdict[str, dict[str, str]](dict)
+    for typed, (simulated, before, after) in changes:
+        if typed.value == simulated.value:
+            continue
+        now = _apply(before, [replace(simulated, value=typed.value)])
+        if _drop_signs(now.data) != _drop_signs(after.data):
+            shown = change.text if (change := parse_sign(typed.value)) else typed.value
+            values[typed.path][format_inline_value(shown)] = format_inline_value(simulated.value)
+    for path, each in values.items():
+        yield lazy_format(_REWRITE_NOTE, path, join_names([*each]), join_names([*each.values()]))
+
+
+def _drop_signs(data: Any) -> Any:
+    """Return a changed map without plus signs, which mean nothing there."""
+    return rewrite_values(data, lambda _, value: value.removeprefix("+") if isinstance(value, str) else value)
+
+
+def _review_changes(
+    scenario: Document, replays: Iterable[tuple[_ChangedMap, Sequence[Edit]]]
+) -> tuple[Document, list[Loc]]:
     """Return a scenario with the plain rewrites, and the locations of the changes that have none."""
     values, reread = defaultdict[Loc, list[Any]](list), list[Loc]()
-    for changed in _list_changed_maps(scenario):
-        edits = _replay(changed)
+    for changed, edits in replays:
         for edit in edits:
             if edit.patch.value is not REMOVE:
                 values[edit.patch.loc].append(edit.patch.value)
