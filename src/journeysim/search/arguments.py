@@ -13,6 +13,7 @@ from journeysim.answer.finished_run import check_arguments
 from journeysim.errors import InputWarning
 from journeysim.journey.schema.model import Journey
 from journeysim.running.execution import Execution
+from journeysim.running.saved_rules import warn_of_missing_rules
 from journeysim.scenario.python_values import Changes
 from journeysim.scenario.revisions import apply_arguments
 from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING, Scenario
@@ -21,7 +22,12 @@ _VALUES_IGNORED_WARNING = 'vary: the values of a dict are ignored; write a range
 
 
 def prepare_search(
-    scenario: Scenario | Journey | str | Path, changes: Changes, execution: Execution, **settings: Any
+    scenario: Scenario | Journey | str | Path,
+    changes: Changes,
+    execution: Execution,
+    *,
+    has_rules: bool = False,
+    **settings: Any,
 ) -> tuple[Scenario, Execution]:
     """Load a scenario with its changes, and put the settings that are not None into the execution."""
     check_arguments(settings.get("replications"), settings.get("seed"), settings.get("jobs"))
@@ -30,6 +36,8 @@ def prepare_search(
     }
     loaded = execution.prepared(scenario, with_variants=True)
     loaded = apply_arguments(loaded, None, {"set": changes}) if changes else loaded
+    for problem in () if has_rules else warn_of_missing_rules(loaded):
+        warnings.warn(str(problem), InputWarning, stacklevel=4)
     if loaded.variants:
         warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=4)
     return replace(loaded, variants=()), replace(execution, **given)

@@ -68,7 +68,9 @@ def best(
     execution : further settings, such as a cluster.
     language : the language of the result's texts. The default is that of the map.
     """
-    loaded, execution = prepare_search(scenario, set, execution, seed=seed, jobs=jobs, out=out)
+    loaded, execution = prepare_search(
+        scenario, set, execution, has_rules=rules is not None, seed=seed, jobs=jobs, out=out
+    )
     follows_run = not (metric or rule) and minimise is None and min_difference is None
     metric = metric or usual_metric(loaded)
     rule = rule or SelectionRule(

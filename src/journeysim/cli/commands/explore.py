@@ -64,6 +64,7 @@ def explore(
     from journeysim.explore import Explorer
     from journeysim.explore.live import LivePage
     from journeysim.pages.server import PageServer
+    from journeysim.running.saved_rules import warn_of_missing_rules
     from journeysim.utils.files import check_writable_file
 
     if file is not None:
@@ -72,8 +73,8 @@ def explore(
     with Explorer(source, customers=customers, model=model, replications=replications, jobs=jobs) as explorer:
         language = choose_language(explorer.scenario, lang)
         with use_language(language):
-            if explorer.scenario.warnings:
-                print_stderr(format_warnings(explorer.scenario.warnings))
+            if warnings := [*warn_of_missing_rules(explorer.scenario), *explorer.scenario.warnings]:
+                print_stderr(format_warnings(warnings))
             if what is not None:
                 warn_unused_variants(what)
             if reason := explorer.describe()["no_market_reason"]:
