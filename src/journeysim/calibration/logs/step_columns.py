@@ -21,6 +21,12 @@ from journeysim.tables.logs.log_files import (
     UnusableLogError,
     read_log_files,
 )
+from journeysim.tables.logs.staff_columns import (
+    OTHER_STAFF_NOTE,
+    choose_staff_column,
+    find_service_ends,
+    list_staff_columns,
+)
 from journeysim.tables.logs.ticket_files import NOT_STAFF_NOTE
 from journeysim.tables.rows import DataFile
 from journeysim.tables.spreadsheets import RawTable
@@ -106,6 +112,29 @@ class _StepReader(LogFileReader):
             ):
                 names.setdefault(role, named[0])
         return ({"day": days[0]} if len(days) == 1 and names.get("start") in clocks else {}) | names
+
+    def derive_times(self, parsed: dict[str, pl.Series]) -> None:
+        """Choose between several columns of employees, now that the times of their work are known."""
+        cells, names = self.table.cells, self.names
+        if "resource" not in names or "resource" in self._columns:
+            return
+        others = list_staff_columns(cells, (name for name in cells.columns if name not in names.values()))
+        if others and (work := self._find_work_times(parsed)):
+            name = choose_staff_column(cells, [names["resource"], *others], *work, names.get("place"))
+            if name != names["resource"]:
+                self.notes.append(lazy_format(OTHER_STAFF_NOTE, names["resource"], name, "server"))
+                names["resource"] = name
+
+    def _find_work_times(self, parsed: Mapping[str, pl.Series]) -> tuple[pl.Series, pl.Series] | None:
+        """Return when the work in each row started and ended, if the log says so."""
+        cells, names = self.table.cells, self.names
+        if {"start", "end"} <= parsed.keys():
+            return parsed["start"], parsed["end"]
+        if "at" not in parsed or not {"case", "activity", "lifecycle"} <= names.keys():
+            return None
+        is_start = cells[names["lifecycle"]].cast(pl.String).str.to_lowercase() == "start"
+        steps = pl.DataFrame({role: cells[names[role]] for role in ("case", "activity")})
+        return parsed["at"], find_service_ends(parsed["at"], is_start, steps)
 
     def _list_times(self, cells: pl.DataFrame, case: str) -> list[list[str]]:
         """List the columns of recorded dates, times of day and timestamps.

@@ -22,6 +22,7 @@ from journeysim.tables.logs.cell_roles import (
     parse_time_column,
     share_true,
 )
+from journeysim.tables.logs.staff_columns import choose_staff_column
 from journeysim.tables.timestamps import (
     ParsedTimes,
     is_clock_format,
@@ -158,7 +159,7 @@ def _group_columns(cells: pl.DataFrame) -> list[Stage]:
     if len(unended) == 1 and {*whole} == {"ended"}:
         unended[0]["ended"] = whole.pop("ended")  # the last stage ends with the visit
     return [
-        Stage(_name_stage(names[key], key), roles | _find_staff(cells, key, roles.values()))
+        Stage(_name_stage(names[key], key), roles | _find_staff(cells, key, roles))
         for key, roles in groups.items()
         if len({"started", "ended", "service"} & {*roles}) > 1 or {"wait", "service"} <= {*roles}
     ]
@@ -168,15 +169,18 @@ def _name_stage(written: str, key: str) -> str:
     return f"step {key}" if written.isdigit() else written or "service"
 
 
-def _find_staff(cells: pl.DataFrame, key: str, times: Iterable[str]) -> dict[str, str]:
+def _find_staff(cells: pl.DataFrame, key: str, times: dict[str, str]) -> dict[str, str]:
     """Find the column that names a stage's employee or desk, such as Adviser or Reception clerk."""
     words = (*get_known_names("tickets")["server"], *get_known_names("stages")["staff"])
-    for column in cells.drop(times):
+    names = []
+    for column in cells.drop(times.values()):
         text = normalise_name(column.name)
         rest = text.replace(key, "", 1).strip()
         if key in text and (not rest or rest in words) and could_be_staff(column):
-            return {"server": column.name}
-    return {}
+            names.append(column.name)
+    if len(names) > 1 and (span := _read_span(cells, Stage(key, times))):
+        return {"server": choose_staff_column(cells, names, *span)}
+    return {"server": names[0]} if names else {}
 
 
 def _parse_moments(column: pl.Series) -> ParsedTimes | None:

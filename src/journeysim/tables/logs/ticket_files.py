@@ -8,13 +8,19 @@ equal the gap between two timestamps, and a server serves one customer at a time
 from __future__ import annotations
 
 import heapq
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 import polars as pl
 
 from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, join_messages, lazy_format
-from journeysim.tables.column_names import CUSTOM_NAMES_FILE, load_column_answers
+from journeysim.tables.column_names import (
+    CUSTOM_NAMES_FILE,
+    get_known_names,
+    load_column_answers,
+    load_custom_names,
+    normalise_name,
+)
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_tables import find_count_grid
 from journeysim.tables.logs.cell_roles import (
@@ -30,6 +36,12 @@ from journeysim.tables.logs.cell_roles import (
     share_true,
 )
 from journeysim.tables.logs.log_files import LogFileReader
+from journeysim.tables.logs.staff_columns import (
+    OTHER_STAFF_NOTE,
+    choose_staff_column,
+    find_service_ends,
+    list_staff_columns,
+)
 from journeysim.tables.logs.ticket_columns import DURATION_ROLES, TIMESTAMP_ROLES, TicketColumnMatcher
 from journeysim.tables.spreadsheets import read_sheets
 from journeysim.tables.timestamps import (
@@ -87,6 +99,8 @@ class TicketFileReader(LogFileReader):
         if (folder / CUSTOM_NAMES_FILE).is_file():
             self.notes.append(lazy_format("additional column names read from {}", folder / CUSTOM_NAMES_FILE))
         self._matcher = TicketColumnMatcher(cells, named, folder)
+        custom = load_custom_names(self.file.path, folder).get("tickets", {})
+        self._is_server_named = "server" in named or "server" in custom
         self.notes += [lazy_format(NOT_STAFF_NOTE, name, "server") for name in self._matcher.not_staff]
         return self._extract_units(self._matcher.by_role)
 
@@ -133,6 +147,8 @@ class TicketFileReader(LogFileReader):
         parsed |= {key: durations[key] for key in retained if key in durations}
         if {"started", "ended"} <= parsed.keys():
             self._infer_category_columns(parsed)
+        elif {"id", "outcome"} <= self.names.keys():
+            self._choose_server_of_events(parsed["arrived"])
         self._choose_ticket_numbers(parsed)
 
     def _choose_ticket_numbers(self, parsed: Mapping[str, pl.Series]) -> None:
@@ -175,22 +191,54 @@ class TicketFileReader(LogFileReader):
         This covers the branch, server, outcome and need columns.
         """
         cells, start, end = self.table.cells, parsed["started"], parsed["ended"]
-        for key, find, times in (
-            ("place", infer_place_column, (self._get_column("server"), start, end)),
-            ("server", infer_server_column, (start, end)),
-            ("outcome", infer_outcome_column, (start, end, self.file.path.parent)),
-            ("need", infer_need_column, (seconds_between(start, end),)),
-        ):
-            free = [name for name in self._matcher.unassigned if name not in self.names.values()]
-            if (
-                key not in self.names
-                and key not in parsed
-                and (name := find(cells, free, *times)) is not None
-            ):
+
+        def infer(key: str, find: Callable[..., str | None], free: Sequence[str], *evidence: object) -> None:
+            if key not in self.names and key not in parsed and (name := find(cells, free, *evidence)):
                 self.names[key] = name
                 self.notes.append(
                     lazy_format("{}: column {}, inferred from its values", lazy_format(key), name)
                 )
+
+        places, server = self._list_free_columns(), self._get_column("server")
+        # The legs of calls name the queues among the servers, and a queue holds many calls at once.
+        may_choose = server is not None and IS_LEG_COLUMN not in parsed
+        if may_choose and (staff := self._find_server(start, end)) != self.names["server"]:
+            # Employees and their desks also remove overlaps, but a branch has several of them.
+            places = [name for name in places if 2 * cells[name].n_unique() <= cells[staff].n_unique()]
+        infer("place", infer_place_column, places, server, start, end)
+        if may_choose:
+            self._choose_server(start, end)
+        infer("server", infer_server_column, self._list_free_columns(), start, end)
+        infer("outcome", infer_outcome_column, self._list_free_columns(), start, end, self.file.path.parent)
+        infer("need", infer_need_column, self._list_free_columns(), seconds_between(start, end))
+
+    def _list_free_columns(self) -> list[str]:
+        return [name for name in self._matcher.unassigned if name not in self.names.values()]
+
+    def _find_server(self, start: pl.Series, end: pl.Series) -> str:
+        """Return the column that names the employees best, given when the services started and ended."""
+        cells = self.table.cells
+        others = list_staff_columns(cells, self._list_free_columns())
+        return choose_staff_column(
+            cells, [self.names["server"], *others], start, end, self.names.get("place")
+        )
+
+    def _choose_server(self, start: pl.Series, end: pl.Series) -> None:
+        if not self._is_server_named and (name := self._find_server(start, end)) != self.names["server"]:
+            self.notes.append(lazy_format(OTHER_STAFF_NOTE, self.names["server"], name, "server"))
+            self.names["server"] = name
+
+    def _choose_server_of_events(self, at: pl.Series) -> None:
+        """Choose the column of employees in a log that may have a row for each event of a ticket."""
+        if "server" not in self.names:
+            return
+        cells, calls = self.table.cells, get_known_names("events", self.file.path.parent)["started"]
+        events = cells[self.names["outcome"]].cast(pl.String)
+        words = [word for word in events.drop_nulls().unique() if normalise_name(word) in calls]
+        if words:
+            tickets = pl.DataFrame({"id": cells[self.names["id"]], "day": at.dt.date()})
+            tickets = tickets.with_columns(place=self._get_column("place"))
+            self._choose_server(at, find_service_ends(at, events.is_in(words), tickets))
 
     def _parse_durations(self, parsed: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
         """Parse the duration columns and convert them to seconds, inferring their units if necessary."""
