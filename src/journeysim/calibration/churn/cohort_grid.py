@@ -98,7 +98,11 @@ def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
         )
     whole = grid.sizes if kind == "counts" else _WHOLES[kind]
     if measure == "remaining" and np.isclose(np.nanmin(ages), unit) and not (values[:, 0] < whole).any():
-        table.add_note(gettext_noop("{}: period 1 was read as the time of joining."))
+        sentence = gettext_noop(
+            "{}: period 1 was read as the time of joining. If nobody left in it, as under a minimum term, "
+            "add a period 0 with the same figures."
+        )
+        table.add_note(sentence)
         ages = ages - unit
     tables = []
     for row, name in enumerate(grid.names):

@@ -13,13 +13,14 @@ import numpy as np
 from journeysim.calibration.churn.cells import find_unit, name_unit, parse_age, parse_periods
 from journeysim.calibration.churn.cohort_grid import CUMULATIVE_WORDS, CohortGrid, describe_measure, read_grid
 from journeysim.calibration.churn.life_tables import LifeTable
+from journeysim.calibration.churn.losses import Losses, find_losses
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import normalise_heading
 from journeysim.tables.plain_text import parse_number
-from journeysim.tables.spreadsheets import format_cell
+from journeysim.tables.spreadsheets import Cell, format_cell
 from journeysim.utils.units import BoolArray, FloatArray
 
 _MAX_FIRST_AGE = 30
@@ -47,11 +48,14 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
     table.drop_totals(*about.labels)
     table.keep_rows([any(re.search(r"\d", str(row[at])) for at in columns) for row in table.rows])
     names = _join_labels(table, about.labels)
-    # Totals by numbered month also form a grid, but its rows are kinds of figure.
-    if re.search(f"{LEAVING_WORDS}|satisf|满意", normalise_heading(" ".join(names))) or not any(
-        map(table.has_numbers, columns)
-    ):
+    if not any(map(table.has_numbers, columns)):
         return None
+    cohorts = _drop_losses(table, names, columns)
+    # Totals by numbered month also form a grid, but its rows are kinds of figure.
+    labels = cohorts if len(names) - len(cohorts) > 1 and len(cohorts) > 1 else names
+    if re.search(f"{LEAVING_WORDS}|satisf|满意", normalise_heading(" ".join(labels))):
+        return None
+    names = cohorts
     is_cohort = _flag_cohort_rows(table, names, columns)
     table.keep_rows(is_cohort)
     names = [*compress(names, is_cohort)]
@@ -75,6 +79,25 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         columns,
     )
     return read_grid(table, grid)
+
+
+def _drop_losses(table: SheetTable, names: Sequence[str], columns: Sequence[int]) -> list[str]:
+    """Drop the rows that only repeat how another row falls, and return the names of the rest."""
+    by_age = sorted(columns, key=lambda at: _to_months(table.header[at]))
+    rows = np.array([[parse_number(row[at]) for at in by_age] for row in table.rows], np.float64)
+    keep = [True] * len(names)
+    for losses in find_losses(dict(enumerate(rows))):
+        cohort = max(losses.counts, key=lambda at: np.nanmax(rows[at]))
+        for at in sorted({losses.at, *losses.counts} - {cohort}):
+            keep[at] = False
+            sentence = gettext_noop("{}: {} follows from the fall in {}, so it was not read as a cohort.")
+            table.add_note(sentence, names[at], names[cohort])
+    table.keep_rows(keep, is_noted=True)
+    return [*compress(names, keep)]
+
+
+def _to_months(age: Cell) -> float:
+    return (parse_age(age) or 0) * (find_unit(age) or 1)
 
 
 def _flag_cohort_rows(table: SheetTable, names: Sequence[str], columns: Sequence[int]) -> list[bool]:
@@ -169,8 +192,14 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     table.merge_spellings(segment, cohort, axis)
     remaining = table.find("remaining", is_count)
     if cohort is None:
-        if not _is_by_age(table, axis):
+        losses = _find_loss_columns(table, axis) if segment is None else []
+        if len({each.counts for each in losses}) > 1:
+            return None  # each cohort has its own column of losses
+        is_one_cohort = bool(losses) and _are_only_figures(table, axis, losses)
+        if not _is_by_age(table, axis, is_one_cohort=is_one_cohort):
             return None
+        if is_one_cohort:
+            return _read_counts_and_losses(table, axis, losses)
         if (leavers := _find_life_table_leavers(table, remaining, closed)) is not None:
             if leavers == closed or not _are_rates_cumulative(table, axis, leavers):
                 return _read_life_table(table, axis, remaining, leavers, segment)
@@ -206,7 +235,7 @@ def _is_cohort_label(table: SheetTable, at: int) -> bool:
     return not table.has_numbers(at) or bool(is_named and not is_total and table.has_dates(at))
 
 
-def _is_by_age(table: SheetTable, axis: int) -> bool:
+def _is_by_age(table: SheetTable, axis: int, *, is_one_cohort: bool) -> bool:
     """Return whether a column's heading, its first value or the user says that it holds ages."""
     ages = [*map(parse_age, table.sample_cells(axis))]
     # Year 1 is no calendar year, and losses alone are no totals by period.
@@ -214,9 +243,42 @@ def _is_by_age(table: SheetTable, axis: int) -> bool:
     return bool(
         re.search(ROLES["age"][1], table.words[axis])
         or 0 in ages
-        or (1 in ages and only_losses and find_unit(table.header[axis]) == find_unit("year"))
+        or (
+            1 in ages
+            and (only_losses or is_one_cohort)
+            and find_unit(table.header[axis]) == find_unit("year")
+        )
         or "age" in table.options.columns
     )
+
+
+def _find_loss_columns(table: SheetTable, axis: int) -> list[Losses]:
+    """Find the columns that are exactly the fall in another, unless the user said what the columns hold."""
+    if table.options.measure or table.options.columns.keys() & {"remaining", "closed", "churn_rate"}:
+        return []
+    rows = [row for row in table.rows if parse_age(row[axis]) is not None]
+    rows.sort(key=lambda row: _to_months(row[axis]))
+    counts = [at for at in range(len(table.header)) if at != axis and _is_count(table, at)]
+    return find_losses({at: np.array([parse_number(row[at]) for row in rows], np.float64) for at in counts})
+
+
+def _are_only_figures(table: SheetTable, axis: int, losses: Sequence[Losses]) -> bool:
+    """Return whether a table has no other counts than one cohort's customers and their losses."""
+    known = {axis, *losses[0].counts, *(each.at for each in losses)}
+    return not any(_is_count(table, at) for at in range(len(table.header)) if at not in known)
+
+
+def _read_counts_and_losses(table: SheetTable, axis: int, losses: Sequence[Losses]) -> ChurnRecords | None:
+    """Read one cohort whose columns are known by their values, whatever their headings say."""
+    table.meanings = {axis: table.meanings[axis]}
+    count = max(losses[0].counts, key=lambda at: np.nanmax(table.read_numbers(at)))
+    for closed in (each.at for each in losses if each.is_per_period):
+        if not (table.read_numbers(closed) < 0).any():
+            table.meanings[closed] = lazy_format(ROLES["closed"][0])
+            return _read_life_table(table, axis, count, closed, None)
+    table.options = replace(table.options, measure="remaining")
+    grid = _pivot_cohorts(table, _CohortColumns(None, None, None, []), axis, count)
+    return None if grid is None else read_grid(table, grid)
 
 
 def _find_life_table_leavers(table: SheetTable, remaining: int | None, closed: int | None) -> int | None:

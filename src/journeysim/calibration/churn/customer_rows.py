@@ -462,6 +462,14 @@ def _find_first_day(table: SheetTable, exposure: Exposure, departures: FloatArra
         return table.options.since.toordinal()
     if (first := exposure.find_late_start(departures)) is None:
         return int(exposure.begin.min())
+    if term := exposure.find_minimum_term(departures, first):
+        sentence = gettext_noop(
+            "{}: hardly anybody left in their first {:.0f} months or so, which was read as a minimum term. "
+            "If instead the records lack the departures before {}, add --since DATE."
+        )
+        add_remark = table.add_note if term.is_clear else table.add_warning
+        add_remark(sentence, term.days / DAYS_PER_MONTH, date.fromordinal(int(first)))
+        return int(exposure.begin.min())
     if strays := np.count_nonzero((departures < first) & (exposure.count > 0)):
         sentence = gettext_noop(
             "{}: the records were taken to begin on {}, because they have far too few earlier departures "

@@ -12,7 +12,13 @@ import polars as pl
 from journeysim.calibration.churn.life_tables import LifeTable, pool_tables, to_annual_churn
 from journeysim.calibration.churn.period_totals import UNKNOWN_YEAR
 from journeysim.calibration.churn.records import ChurnRecords
-from journeysim.calibration.churn.tenure_fit import MAX_NEWCOMER, Z_95, RetentionFit
+from journeysim.calibration.churn.tenure_fit import (
+    MAX_NEWCOMER,
+    Z_95,
+    RetentionFit,
+    do_cohorts_differ,
+    does_churn_rise,
+)
 from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MAX_SPREAD
@@ -240,14 +246,13 @@ def warn_about_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
     gap = (pl.col("observed") - pl.col("fitted")).abs()
     for worst in survival.filter("is_poor").top_k(1, by=gap).iter_rows(named=True):
         sentence = gettext_noop(
-            "The fit is poor: after {:.0f} months, {:.1%} of {} remain, but the fitted curve gives {:.1%}. "
-            "If the cohorts differ, fit them one at a time. The model cannot represent churn that rises "
-            "with tenure or that peaks when contracts end."
+            "The fit is poor: after {:.0f} months, {:.1%} of {} remain, but the fitted curve gives {:.1%}. {}"
         )
         who = (
             lazy_format("cohort {}", worst["cohort"]) if len(fit.tables) > 1 else lazy_format("the customers")
         )
-        yield lazy_format(sentence, worst["tenure_months"], worst["observed"], who, worst["fitted"])
+        cause = _explain_poor_fit(fit)
+        yield lazy_format(sentence, worst["tenure_months"], worst["observed"], who, worst["fitted"], cause)
     names = (
         lazy_format("The level of churn"),
         lazy_format("The factor for new customers"),
@@ -259,6 +264,22 @@ def warn_about_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
                 "{} reached the limit of its allowed range, so the model cannot follow the records further."
             )
             yield lazy_format(sentence, name)
+
+
+def _explain_poor_fit(fit: RetentionFit) -> str:
+    """Return the first cause of a poor fit that the records show."""
+    if do_cohorts_differ(fit.tables):
+        return lazy_format("The cohorts differ, so fit them one at a time.")
+    if any(map(does_churn_rise, fit.tables)):
+        return lazy_format(
+            "The model cannot represent churn that rises with tenure or that peaks when contracts end."
+        )
+    sentence = gettext_noop(
+        "Churn falls with tenure, but not as in the model, where it falls gradually apart from one step "
+        "after {} months. If yours drops at another time, set churn.newcomer_months in the saved behaviour "
+        "file, and fit again with --behaviour FILE."
+    )
+    return lazy_format(sentence, fit.shape.newcomer_months)
 
 
 def warn_about_departures(table: LifeTable) -> str:

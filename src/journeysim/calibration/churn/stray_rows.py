@@ -24,6 +24,19 @@ _STRAY_SHARE, _NOTICE_SHARE = 0.01, 0.05
 _NEARBY_SHARE, _MIN_NEARBY_EVENTS = 0.25, 30
 """The events next to an edge that give the rate to expect there."""
 _STRAY_TENURE_FACTOR = 2
+_EARLY_EXIT_SHARE = 0.25
+"""The share of the departures that can fall within a minimum term, through deaths or broken contracts."""
+_CLEAR_LEAD = 3.0
+"""The lead in log likelihood that makes one explanation of a gap clearly the better: odds of 20 to 1."""
+_MAX_USUAL_TERM_DAYS = 25 * 31
+
+
+@dataclass(frozen=True)
+class MinimumTerm:
+    """A time after joining in which hardly anybody leaves."""
+
+    days: float
+    is_clear: bool  # False if records that begin late would look much the same
 
 
 @dataclass(frozen=True)
@@ -42,10 +55,34 @@ class Exposure:
         edge = self._find_edge(events, _NOTICE_SHARE)
         return float(np.nanmax(events[self.count > 0], initial=-np.inf)) if edge is None else edge
 
-    def find_late_start(self, events: FloatArray) -> float | None:
+    def find_late_start(self, events: FloatArray, stray_share: float = _STRAY_SHARE) -> float | None:
         """Return the day before which events are clearly missing, if there is one."""
-        edge = Exposure(-self.end, -self.begin, self.count)._find_edge(-events, _STRAY_SHARE)
+        edge = Exposure(-self.end, -self.begin, self.count)._find_edge(-events, stray_share)
         return None if edge is None else -edge
+
+    def find_minimum_term(self, departures: FloatArray, first_day: float) -> MinimumTerm | None:
+        """Return the term that explains why departures begin only on ``first_day``, if there is one.
+
+        A term also holds back those who join later, whereas missing records also hide old customers' exits.
+        """
+        tenures = departures - self.begin
+        by_tenure = Exposure(np.zeros_like(self.begin), self.end - self.begin, self.count)
+        days = by_tenure.find_late_start(tenures, _EARLY_EXIT_SHARE)
+        if days is None or days <= 0:
+            return None
+        after_term = Exposure(self.begin + days, self.end, self.count)
+        if after_term.find_late_start(np.where(tenures >= days, departures, np.nan)) is not None:
+            return None
+        lead = by_tenure._score_split(tenures, days) - self._score_split(departures, first_day)
+        is_clear = lead > _CLEAR_LEAD
+        is_plausible = lead > -_CLEAR_LEAD and days <= _MAX_USUAL_TERM_DAYS
+        return MinimumTerm(days, is_clear) if is_clear or is_plausible else None
+
+    def _score_split(self, events: FloatArray, day: float) -> float:
+        """Return the log likelihood of one rate of events before a day and another from then on."""
+        counts = np.array([self.count[events < day].sum(), self.count[events >= day].sum()])
+        customer_days = np.diff(self._count_customer_days(np.array([day, self.end.max()])), prepend=0)
+        return float(counts @ np.log(counts.clip(1e-9) / customer_days.clip(1)))
 
     def _find_edge(self, events: FloatArray, stray_share: float) -> float | None:
         """Return the day after which there are far fewer events per customer-day than before, if any."""

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.churn.life_tables import LifeTable
+from journeysim.calibration.churn.life_tables import LifeTable, pool_tables
 from journeysim.market.parameters.behaviour import MAX_SPREAD
 from journeysim.market.retention.tenure import TenureCurve
 from journeysim.utils.units import FloatArray
@@ -19,6 +19,7 @@ POOR_FIT_THRESHOLD = 0.02
 _Z_THRESHOLD = 3.0
 Z_95 = 1.96
 _DIFFERENCE_STEP = 1e-5
+_MAX_CHURN = 1 - 1e-9
 _MIN_GAIN = 3.32
 """The gain in log likelihood that each further parameter must bring, which chance gives once in 100 fits.
 
@@ -64,6 +65,13 @@ class RetentionFit:
     def is_constant(self) -> bool:
         """Whether the fitted churn is the same at every tenure."""
         return self.parameters.size == 1
+
+    def has_late_peak(self) -> bool:
+        """Return whether a newcomer factor below 1 reflects a rise in churn, and not just a steep fall."""
+        if self.curve.newcomer >= 1:
+            return False
+        as_newcomer, next_ = -np.diff(self.curve.log_survival(self.shape.newcomer_months * np.arange(3)))
+        return bool(as_newcomer < next_) or any(map(does_churn_rise, self.tables))
 
     def find_limits(self) -> list[bool]:
         """Return whether each fitted parameter is at a limit of its range. A spread of 0 is no such limit."""
@@ -117,19 +125,44 @@ class RetentionFit:
 
         The columns are ``cohort``, ``tenure_months``, ``observed``, ``fitted`` and ``is_poor``.
         """
-        frames = []
-        for table in self.tables:
-            churn = _predict_churn(self.curve, [table])
-            observed, fitted = np.cumprod(1 - table.lost / table.at_risk), np.cumprod(1 - churn)
-            # Greenwood's formula under the fitted curve
-            error = fitted * np.sqrt(np.cumsum(churn / ((1 - churn) * table.at_risk))) * table.has_counts
-            is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT_THRESHOLD, _Z_THRESHOLD * error)
-            columns = {"tenure_months": table.end, "observed": observed, "fitted": fitted}
-            frames.append(pl.DataFrame({"cohort": table.name, **columns, "is_poor": is_poor}))
-        survival = pl.concat(frames)
+        survival = pl.concat(
+            _compare_survival(table, _predict_churn(self.curve, [table])) for table in self.tables
+        )
         return (
             survival if (survival["tenure_months"] % 1).sum() else survival.cast({"tenure_months": pl.Int64})
         )
+
+
+def _compare_survival(table: LifeTable, churn: FloatArray) -> pl.DataFrame:
+    """Compare a table's survival with that which a churn probability for each of its intervals gives."""
+    churn = np.minimum(churn, _MAX_CHURN)
+    observed, fitted = np.cumprod(1 - table.lost / table.at_risk), np.cumprod(1 - churn)
+    # Greenwood's formula under the fitted curve
+    error = fitted * np.sqrt(np.cumsum(churn / ((1 - churn) * table.at_risk))) * table.has_counts
+    is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT_THRESHOLD, _Z_THRESHOLD * error)
+    columns = {"tenure_months": table.end, "observed": observed, "fitted": fitted}
+    return pl.DataFrame({"cohort": table.name, **columns, "is_poor": is_poor})
+
+
+def do_cohorts_differ(tables: Sequence[LifeTable]) -> bool:
+    """Return whether even the churn of all cohorts together, period by period, fits one of them poorly."""
+    pooled = pool_tables(tables)
+    churn = dict(zip(zip(pooled.start, pooled.end, strict=True), pooled.lost / pooled.at_risk, strict=True))
+    for table in tables:
+        shared = np.array([churn[interval] for interval in zip(table.start, table.end, strict=True)])
+        if _compare_survival(table, shared)["is_poor"].any():
+            return True
+    return False
+
+
+def does_churn_rise(table: LifeTable) -> bool:
+    """Return whether even the closest churn that never rises with tenure fits a table poorly."""
+    from scipy.optimize import isotonic_regression
+
+    length = table.end - table.start
+    hazard = -np.log1p(-np.minimum(table.lost / table.at_risk, _MAX_CHURN)) / length
+    falling = isotonic_regression(hazard, weights=table.customer_months, increasing=False).x
+    return bool(_compare_survival(table, -np.expm1(-falling * length))["is_poor"].any())
 
 
 def fit_retention(
@@ -196,5 +229,5 @@ def _predict_churn(curve: TenureCurve, tables: Sequence[LifeTable]) -> FloatArra
     """Predict the churn probability in each tenure period, given survival to the start of the period."""
     start, end = (np.concatenate([getattr(table, name) for table in tables]) for name in ("start", "end"))
     return np.asarray(
-        np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, 1 - 1e-9)
+        np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, _MAX_CHURN)
     )
