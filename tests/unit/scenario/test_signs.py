@@ -162,6 +162,15 @@ def test_name_with_a_sign_is_a_name(entries, name):
         )
 
 
+@pytest.mark.parametrize(
+    ("typed", "meant"), [("+2 days", "32 days"), ("-10%", "27 days"), ("2 days", "2 days")]
+)
+def test_a_sign_changes_a_deadline(typed, meant):
+    need = "  needs: {loan: {share: 1, start: door, deadline: {after: 30 days, outcome: sold}}}\n"
+    plan = change(f"needs.loan.deadline.after: {typed}", file=FILE + need)
+    assert plan.needs["loan"].deadline.after == meant
+
+
 def test_grid_names_a_value_without_its_idle_sign():
     assert load("grid: {staff.advisers.more: [{mon: +1}]}").options[1].name.endswith("more={mon: 1}")
 
