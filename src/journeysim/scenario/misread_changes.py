@@ -126,7 +126,7 @@ def _find_signs_in_lists(edit: Edit) -> Iterator[Overreach]:
     signed = {
         next(key for key in reversed(path) if key): None
         for path, value in _iter_replacing_values(edit.patch.parts, edit.patch.value, old)
-        if "" in path and find_adjustment(format_path([*filter(None, path)]), value)
+        if "" in path and find_adjustment(format_path(tuple(filter(None, path))), value)
     }
     if signed:
         effect = lazy_format(

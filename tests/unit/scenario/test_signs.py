@@ -8,6 +8,7 @@ import pytest
 
 from journeysim import InputError, load_scenario
 from journeysim.journey.checks.withdrawals import get_delay
+from journeysim.journey.schema.touchpoints import parse_time_limit
 from journeysim.scenario.resolved import format_saved_scenario
 
 FILE = """
@@ -162,13 +163,11 @@ def test_name_with_a_sign_is_a_name(entries, name):
         )
 
 
-@pytest.mark.parametrize(
-    ("typed", "meant"), [("+2 days", "32 days"), ("-10%", "27 days"), ("2 days", "2 days")]
-)
+@pytest.mark.parametrize(("typed", "meant"), [("+2 days", 32), ("-10%", 27), ("2 days", 2)])
 def test_a_sign_changes_a_deadline(typed, meant):
     need = "  needs: {loan: {share: 1, start: door, deadline: {after: 30 days, outcome: sold}}}\n"
     plan = change(f"needs.loan.deadline.after: {typed}", file=FILE + need)
-    assert plan.needs["loan"].deadline.after == meant
+    assert parse_time_limit(plan.needs["loan"].deadline.after) == (meant, False)
 
 
 def test_grid_names_a_value_without_its_idle_sign():
