@@ -9,11 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from journeysim.branch.engines.day_check import check_days
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import BranchTask, ChunkResult, EarlierWork, deserialise_task
+from journeysim.scenario.scenario import Option, Scenario
 
 
 @dataclass
@@ -22,20 +23,39 @@ class EngineCheck:
 
     needs_baseline: bool = True
     needs_other: bool = True
+    passed_over: set[str] = field(default_factory=set)  # options without visits, or with too long a day
 
-    def assign(self, baseline: str, packed: bytes, earlier: EarlierWork | None) -> list[Collection[str]]:
+    def assign(self, scenario: Scenario, packed: bytes, earlier: EarlierWork | None) -> list[Collection[str]]:
         """Return what `check_days` is to check in a task's next chunk, and count it as done."""
         if not (self.needs_baseline or self.needs_other):
             return []
         simulated = _list_compiled_options(packed) - (earlier or EarlierWork()).options
         wanted: list[Collection[str]] = []
-        if self.needs_baseline and baseline in simulated:
+        if self.needs_baseline and scenario.baseline in simulated:
             self.needs_baseline = False
-            wanted.append({baseline})
-        if self.needs_other and (others := simulated - {baseline}):
+            wanted.append({scenario.baseline})
+        untried = simulated - self.passed_over - {scenario.baseline}
+        if self.needs_other and untried and (others := untried - _list_copies_of_baseline(scenario)):
             self.needs_other = False
             wanted.append(others)
         return wanted
+
+    def review(self, scenario: Scenario, result: ChunkResult) -> None:
+        """Ask for a day of another option again if a finished chunk has found none to check."""
+        if others := result.unchecked_options - {scenario.baseline}:
+            self.passed_over |= others
+            self.needs_other = True
+
+
+def _list_copies_of_baseline(scenario: Scenario) -> set[str]:
+    """Return the options whose day would only repeat the baseline's, unless there is no other."""
+
+    def list_maps(option: Option) -> list[object]:
+        return [journey.document.data for journey in option.journeys]
+
+    maps = list_maps(scenario.baseline_option)
+    copies = {option.name for option in scenario.options if list_maps(option) == maps}
+    return copies if len(copies) < len(scenario.options) else set()
 
 
 def _list_compiled_options(packed: bytes) -> set[str]:
@@ -83,4 +103,5 @@ def simulate_and_check(
     """
     with check_days(wanted) as checked:
         result = simulate(packed, chunk, earlier)
-    return replace(result, checked_days=tuple(checked))
+    unchecked = (names for names in wanted if not any(day.option in names for day in checked))
+    return replace(result, checked_days=tuple(checked), unchecked_options=frozenset().union(*unchecked))

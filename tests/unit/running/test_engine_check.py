@@ -110,6 +110,24 @@ def test_threads_for_branches_do_not_hide_the_day():
     assert list_checked(run(BANK, replications=1, jobs=2)) == ["Today", "Two"]
 
 
+@pytest.mark.parametrize("idle", [{"cost_per_year": 100}, {"arrivals.volume_factor": 0}])
+def test_an_option_that_would_prove_nothing_is_passed_over(idle):
+    assert list_checked(run(PLAIN | {"options": {"Idle": idle} | OPTIONS})) == ["Today", "Two"]
+
+
+def test_an_option_with_the_same_map_serves_if_there_is_no_other():
+    options = {"Today": {}, "Rent": {"cost_per_year": 100}}
+    assert list_checked(run(PLAIN | {"options": options})) == ["Today", "Rent"]
+
+
+def test_breakdowns_count_towards_a_long_day(monkeypatch):
+    monkeypatch.setattr(day_check, "MAX_CHECKED_STEPS", 60)
+    machines = {"count": 9, "kind": "machine", "breakdowns": {"uptime": "10 min", "repair": "5 min"}}
+    assert list_checked(run(PLAIN)) == ["Today", "Two"]
+    broken = {"journey": JOURNEY | {"staff": {"tellers": machines}}, "options": {"Today": {}}}
+    assert list_checked(run(PLAIN | broken)) == []
+
+
 def test_a_long_day_is_skipped(simpy_days, monkeypatch):
     monkeypatch.setattr(day_check, "MAX_CHECKED_STEPS", 5)
     assert list_checked(run(PLAIN)) == simpy_days == []

@@ -25,7 +25,10 @@ from journeysim.errors import EngineMismatchError, RouteError
 from journeysim.language import lazy_format
 
 MAX_CHECKED_STEPS = 1_500
-"""A longer day is skipped, so that the two days of a run take SimPy less than 0.3 s."""
+"""A longer day is skipped, so that the two days of a run take SimPy less than 0.3 s.
+
+A change of shift or a breakdown takes as long as a step, and therefore counts as one.
+"""
 
 
 class CheckedDay(NamedTuple):
@@ -127,7 +130,8 @@ def _settle(day: _Day, steps: StepArrays, *, is_continuous: bool) -> None:
     assert request is not None
     assert request.option is not None
     request.wanted = [names for names in request.wanted if request.option not in names]
-    if steps.visit.size > MAX_CHECKED_STEPS:
+    changes = sum(1 for group in day.draws.capacity[0] for _change in group.iter_changes())
+    if steps.visit.size + changes > MAX_CHECKED_STEPS:
         return
     try:
         if is_continuous:
