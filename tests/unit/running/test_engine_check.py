@@ -122,7 +122,7 @@ def test_an_option_with_the_same_map_serves_if_there_is_no_other():
 
 def test_breakdowns_count_towards_a_long_day(monkeypatch):
     monkeypatch.setattr(day_check, "MAX_CHECKED_STEPS", 60)
-    machines = {"count": 9, "kind": "machine", "breakdowns": {"uptime": "10 min", "repair": "5 min"}}
+    machines = {"count": 9, "kind": "machine", "breakdown": {"uptime": "10 min", "repair": "5 min"}}
     assert list_checked(run(PLAIN)) == ["Today", "Two"]
     broken = {"journey": JOURNEY | {"staff": {"tellers": machines}}, "options": {"Today": {}}}
     assert list_checked(run(PLAIN | broken)) == []
