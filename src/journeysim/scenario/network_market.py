@@ -138,7 +138,7 @@ class MarketNetwork:
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)
                 min_customers = max(min_customers, math.ceil(nodes.size / shares[name] * self._our_share))
-        hint = self._suggest_shares() or lazy_format(
+        hint = (self._suggest_shares() if self._is_covered else "") or lazy_format(
             "raise the rivals' shares under market.rivals, or {}", self._suggest_customers(min_customers)
         )
         for name in crowded:
@@ -162,11 +162,11 @@ class MarketNetwork:
     def _suggest_shares(self) -> str:
         """Return a hint with rivals' shares that fit the network and keep the number of our customers.
 
-        There is none unless the network covers the market and gives the bank of most people.
+        There is none unless the network gives the bank of most people.
         """
         size, rivals = self.edges.size, {name: nodes.size for name, nodes in self.edges.banks.items()}
         ours, theirs = rivals.pop("", 0), sum(rivals.values())
-        if not theirs or ours > self.customers or 2 * (ours + theirs) <= size or not self._is_covered:
+        if not theirs or ours > self.customers or 2 * (ours + theirs) <= size:
             return ""
         people = max(size, self.customers + theirs)
         # Rounding up leaves room for every node, and adds about 0.1% at most to the market for each rival.
@@ -178,7 +178,8 @@ class MarketNetwork:
         entries = ", ".join(f"{name}: {{share: {share:g}}}" for name, share in shares)
         return lazy_format("set market.rivals to {}", f"{{{entries}}}")
 
-    def _check_coverage(self) -> Iterator[Problem]:
+    def _check_coverage(self, first_remedy: str) -> Iterator[Problem]:
+        """Warn if some people have no ties. The remedy for an earlier cause replaces the usual hint."""
         nodes = self.edges.size
         if not self._is_covered:
             problem = lazy_format(
@@ -188,7 +189,9 @@ class MarketNetwork:
                 self.people,
                 nodes / self.people,
             )
-            if self.edges.banks or self._has_branches:
+            if first_remedy:
+                hint = first_remedy
+            elif self.edges.banks or self._has_branches:
                 hint = lazy_format("the market includes the rivals' customers, so add them to the network")
             else:
                 hint = lazy_format(
@@ -234,8 +237,9 @@ def load_network(
         return None
     edges = replace(edges, banks=_merge_our_names(edges.banks))
     fitted, doubts = _fit_market(scenario, market, edges, shares)
-    errors = fitted._find_errors(market)
+    errors, first_remedy = fitted._find_errors(market), ""
     if errors and "bank" in edges.optional:
+        first_remedy = errors[0].hint if "" in edges.banks else ""
         fitted, doubts = _fit_market(scenario, market, edges.ignore_column("bank", errors[0]), shares)
         # If the network does not fit without its banks either, the first errors are nearer the cause.
         errors = errors if any(fitted._check_size()) else []
@@ -243,7 +247,7 @@ def load_network(
         problems += errors
         return None
     warnings += [fitted._build_problem(problem, hint=hint) for problem, hint in fitted.edges.warnings]
-    warnings += [*doubts, *fitted._check_coverage()]
+    warnings += [*doubts, *fitted._check_coverage(first_remedy)]
     return fitted
 
 

@@ -13,7 +13,7 @@ import numpy as np
 from journeysim.calibration.churn.cells import find_unit, name_unit, parse_age, parse_periods
 from journeysim.calibration.churn.cohort_grid import CUMULATIVE_WORDS, CohortGrid, describe_measure, read_grid
 from journeysim.calibration.churn.life_tables import LifeTable
-from journeysim.calibration.churn.losses import Losses, find_losses
+from journeysim.calibration.churn.losses import Losses, fill_losses, find_losses
 from journeysim.calibration.churn.records import ChurnRecords
 from journeysim.calibration.churn.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
 from journeysim.calibration.churn.sheet_table import SheetTable
@@ -39,8 +39,11 @@ class _CohortColumns:
     labels: Sequence[int]  # those that together name it
 
 
-def read_triangle(table: SheetTable) -> ChurnRecords | None:
-    """Read a table with a row per cohort and a column per age or date; return None for other layouts."""
+def read_triangle(table: SheetTable, *, can_be_totals: bool = True) -> ChurnRecords | None:
+    """Read a table with a row per cohort and a column per age or date; return None for other layouts.
+
+    While it ``can_be_totals`` by period, a row that is headed as losses leaves it to the other readers.
+    """
     columns = _find_axis(table)
     if not columns:
         return None
@@ -52,7 +55,8 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
         return None
     cohorts = _drop_losses(table, names, columns)
     # Totals by numbered month also form a grid, but its rows are kinds of figure.
-    labels = cohorts if len(names) - len(cohorts) > 1 and len(cohorts) > 1 else names
+    has_several_pairs = len(names) - len(cohorts) > 1 and len(cohorts) > 1
+    labels = names if can_be_totals and not has_several_pairs else cohorts
     if re.search(f"{LEAVING_WORDS}|satisf|满意", normalise_heading(" ".join(labels))):
         return None
     names = cohorts
@@ -258,8 +262,15 @@ def _find_loss_columns(table: SheetTable, axis: int) -> list[Losses]:
         return []
     rows = [row for row in table.rows if parse_age(row[axis]) is not None]
     rows.sort(key=lambda row: _to_months(row[axis]))
-    counts = [at for at in range(len(table.header)) if at != axis and _is_count(table, at)]
-    return find_losses({at: np.array([parse_number(row[at]) for row in rows], np.float64) for at in counts})
+    figures = {
+        at: np.array([parse_number(row[at]) for row in rows], np.float64)
+        for at in range(len(table.header))
+        if at != axis and table.has_numbers(at)
+    }
+    counts = {at: values for at, values in figures.items() if _is_count(table, at)}
+    # Rates follow one cohort, as counts do, only if they start from all of it or from none.
+    curves = {at: values for at, values in figures.items() if np.nan_to_num(values[0]) in (0, 1, 100)}
+    return find_losses(counts) or find_losses(curves)
 
 
 def _are_only_figures(table: SheetTable, axis: int, losses: Sequence[Losses]) -> bool:
@@ -272,8 +283,9 @@ def _read_counts_and_losses(table: SheetTable, axis: int, losses: Sequence[Losse
     """Read one cohort whose columns are known by their values, whatever their headings say."""
     table.meanings = {axis: table.meanings[axis]}
     count = max(losses[0].counts, key=lambda at: np.nanmax(table.read_numbers(at)))
-    for closed in (each.at for each in losses if each.is_per_period):
-        if not (table.read_numbers(closed) < 0).any():
+    for each in losses:
+        closed, adds_to_count = each.at, each.adds_period or len(each.counts) > 1
+        if each.is_per_period and adds_to_count and not (table.read_numbers(closed) < 0).any():
             table.meanings[closed] = lazy_format(ROLES["closed"][0])
             return _read_life_table(table, axis, count, closed, None)
     table.options = replace(table.options, measure="remaining")
@@ -383,14 +395,14 @@ def _read_life_table(
     table.drop_totals(age, segment)
     table.keep_rows([None not in (row[age], row[closed if count is None else count]) for row in table.rows])
     ages = np.array([parse_age(cell) for cell in table.get_cells(age)], np.float64)
-    at_risk, lost = (
-        np.nan_to_num(table.read_numbers(count), nan=100),
-        np.nan_to_num(table.read_numbers(closed)),
-    )
+    at_risk, lost = np.nan_to_num(table.read_numbers(count), nan=100), table.read_numbers(closed)
     follows = np.diff(ages) > 0
     if count is None or re.search(RATE_WORDS, table.words[closed]) or table.has_shares(closed):
+        lost = np.nan_to_num(lost)
         rates = lost / (100 if lost.max() > 1 or table.options.values == "percent" else 1)
         lost = rates * at_risk if count is None else _count_leavers(at_risk, rates, follows)
+    lost = fill_losses(at_risk, lost, follows)
+    is_known, lost = ~np.isnan(lost), np.nan_to_num(lost)
     unit = (
         table.options.period_months
         or find_unit(table.rows[0][age], table.header[age])
@@ -410,9 +422,14 @@ def _read_life_table(
         gettext_noop("row {}: the customers who left must be among those counted"),
     )
     start = ages - lengths * (edges[0] == 1 or (is_at_end and not lost[ages == 0].any()))
+    if (~is_known & (at_risk > 0) & (start >= 0)).any():
+        sentence = gettext_noop(
+            "{}: periods whose departures are empty were left out. If nobody left, write 0."
+        )
+        table.add_note(sentence)
     segments, tables = np.array([text or "" for text in table.get_texts(segment)]), []
     for name in dict.fromkeys(segments.tolist()):
-        rows = np.flatnonzero((segments == name) & (at_risk > 0) & (start >= 0))
+        rows = np.flatnonzero((segments == name) & is_known & (at_risk > 0) & (start >= 0))
         rows = rows[np.argsort(start[rows])]
         times = start[rows] * unit, (start + lengths)[rows] * unit
         tables.append(

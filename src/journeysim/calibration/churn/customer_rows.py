@@ -462,13 +462,20 @@ def _find_first_day(table: SheetTable, exposure: Exposure, departures: FloatArra
         return table.options.since.toordinal()
     if (first := exposure.find_late_start(departures)) is None:
         return int(exposure.begin.min())
-    if term := exposure.find_minimum_term(departures, first):
+    term = exposure.find_minimum_term(departures, first)
+    if term and term.is_clear:
+        sentence = gettext_noop(
+            "{}: hardly anybody left in their first {:.0f} months or so, whenever they joined, which was "
+            "read as a minimum term."
+        )
+        table.add_note(sentence, term.months)
+        return int(exposure.begin.min())
+    if term and term.is_usual:
         sentence = gettext_noop(
             "{}: hardly anybody left in their first {:.0f} months or so, which was read as a minimum term. "
             "If instead the records lack the departures before {}, add --since DATE."
         )
-        add_remark = table.add_note if term.is_clear else table.add_warning
-        add_remark(sentence, term.days / DAYS_PER_MONTH, date.fromordinal(int(first)))
+        table.add_warning(sentence, term.months, date.fromordinal(int(first)))
         return int(exposure.begin.min())
     if strays := np.count_nonzero((departures < first) & (exposure.count > 0)):
         sentence = gettext_noop(
@@ -482,6 +489,12 @@ def _find_first_day(table: SheetTable, exposure: Exposure, departures: FloatArra
             "If they begin on another day, add --since DATE."
         )
         table.add_note(sentence, date.fromordinal(int(first)))
+    if term:
+        sentence = gettext_noop(
+            "{}: a minimum term of about {:.0f} months would look the same. If there is one, add "
+            "--since DATE with the first day of joining, {}."
+        )
+        table.add_note(sentence, term.months, date.fromordinal(int(exposure.begin.min())))
     return int(first)
 
 

@@ -277,7 +277,7 @@ def _explain_poor_fit(fit: RetentionFit) -> str:
     sentence = gettext_noop(
         "Churn falls with tenure, but not as in the model, where it falls gradually apart from one step "
         "after {} months. If yours drops at another time, set churn.newcomer_months in the saved behaviour "
-        "file, and fit again with --behaviour FILE."
+        "file, and fit again with that file: fit-churn -o FILE, or behaviour=FILE in Python."
     )
     return lazy_format(sentence, fit.shape.newcomer_months)
 

@@ -21,6 +21,7 @@ class Losses:
     at: int
     counts: tuple[int, ...]  # the series that fall by it, such as the customers at the start and at the end
     is_per_period: bool  # False for a running total
+    adds_period: bool  # whether it also has the losses before the first count or after the last
 
 
 def find_losses(series: Mapping[int, FloatArray]) -> list[Losses]:
@@ -34,11 +35,27 @@ def find_losses(series: Mapping[int, FloatArray]) -> list[Losses]:
     found = []
     for at, values in series.items():
         lost = np.abs(values)
-        per_period = _match_falls(falls, lost[1:]) | _match_falls(falls, lost[:-1])
+        is_after, is_before = _match_falls(falls, lost[1:]), _match_falls(falls, lost[:-1])
+        per_period = is_after | is_before
         is_count = (per_period | _match_falls(falls, np.diff(lost))) & (places != at)
         if is_count.any():
-            found.append(Losses(at, tuple(places[is_count].tolist()), bool(per_period[is_count].any())))
+            counts = tuple(places[is_count].tolist())
+            adds_period = lost[0] > 0 if is_after[is_count].any() else np.isfinite(lost[-1])
+            found.append(Losses(at, counts, bool(per_period[is_count].any()), bool(adds_period)))
     return found
+
+
+def fill_losses(counts: FloatArray, lost: FloatArray, follows: BoolArray) -> FloatArray:
+    """Return a life table's losses, with those that are NaN taken from the counts where these tell them.
+
+    ``follows`` says whether each row but the first continues the row before it.
+    """
+    falls = np.where(follows, -np.diff(counts), np.nan)
+    until_next, since_last = np.append(falls, np.nan), np.append(np.nan, falls)
+    for each in (until_next, since_last):
+        if _match_falls(each[None], lost).any():
+            return np.where(np.isnan(lost), each, lost)
+    return np.where(np.isnan(lost) & (until_next == 0), 0, lost)
 
 
 def _match_falls(falls: FloatArray, lost: FloatArray) -> BoolArray:

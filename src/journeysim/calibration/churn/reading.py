@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -155,13 +156,14 @@ def _find_tables(sheet: Sheet, source: str, title: str, options: TableOptions) -
 
 def _read_sheet(tables: Sequence[SheetTable]) -> ChurnRecords | None:
     """Read a sheet in the first layout that fits, with its rows and columns either way round."""
-    attempts = [
+    attempts: list[tuple[Callable[[SheetTable], ChurnRecords | None], SheetTable]] = [
         (read, table) for table in tables for read in (read_customer_rows, read_long_cohorts, read_triangle)
     ]
     turned = [_transpose(table) for table in reversed(tables) if len(table.rows) <= _MAX_TRANSPOSED_ROWS]
     attempts += [(read_triangle, table) for table in turned]
     attempts += [(read_period_totals, table) for table in (*tables, *turned)]
     attempts += [(read_long_cohorts, table) for table in turned]
+    attempts += [(partial(read_triangle, can_be_totals=False), table) for table in tables]
     for read, table in attempts:
         if table.rows and (records := read(replace(table, meanings={}, notes=[], warnings=[]))):
             is_turned = read is read_triangle and any(table is each for each in turned)

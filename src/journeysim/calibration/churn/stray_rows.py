@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from journeysim.calibration.churn.cells import DAYS_PER_MONTH
 from journeysim.utils.units import FloatArray
 
 _MAX_MISSING_EVENTS = 10
@@ -28,15 +29,20 @@ _EARLY_EXIT_SHARE = 0.25
 """The share of the departures that can fall within a minimum term, through deaths or broken contracts."""
 _CLEAR_LEAD = 3.0
 """The lead in log likelihood that makes one explanation of a gap clearly the better: odds of 20 to 1."""
-_MAX_USUAL_TERM_DAYS = 25 * 31
+_USUAL_TERM_MONTHS = (6, 12, 24)
 
 
 @dataclass(frozen=True)
 class MinimumTerm:
     """A time after joining in which hardly anybody leaves."""
 
-    days: float
+    months: float
     is_clear: bool  # False if records that begin late would look much the same
+
+    @property
+    def is_usual(self) -> bool:
+        """Whether contracts often have this length, given that the first departure comes a little later."""
+        return any(-0.5 <= self.months - usual <= 1 for usual in _USUAL_TERM_MONTHS)
 
 
 @dataclass(frozen=True)
@@ -61,7 +67,7 @@ class Exposure:
         return None if edge is None else -edge
 
     def find_minimum_term(self, departures: FloatArray, first_day: float) -> MinimumTerm | None:
-        """Return the term that explains why departures begin only on ``first_day``, if there is one.
+        """Return the term that can explain why departures begin only on ``first_day``, if there is one.
 
         A term also holds back those who join later, whereas missing records also hide old customers' exits.
         """
@@ -73,10 +79,10 @@ class Exposure:
         after_term = Exposure(self.begin + days, self.end, self.count)
         if after_term.find_late_start(np.where(tenures >= days, departures, np.nan)) is not None:
             return None
-        lead = by_tenure._score_split(tenures, days) - self._score_split(departures, first_day)
-        is_clear = lead > _CLEAR_LEAD
-        is_plausible = lead > -_CLEAR_LEAD and days <= _MAX_USUAL_TERM_DAYS
-        return MinimumTerm(days, is_clear) if is_clear or is_plausible else None
+        # A first departure that merely passed for stray must not count against missing records.
+        as_gap = max(self._score_split(departures, day) for day in (first_day, np.nanmin(departures)))
+        lead = by_tenure._score_split(tenures, days) - as_gap
+        return MinimumTerm(days / DAYS_PER_MONTH, lead > _CLEAR_LEAD) if lead > -_CLEAR_LEAD else None
 
     def _score_split(self, events: FloatArray, day: float) -> float:
         """Return the log likelihood of one rate of events before a day and another from then on."""

@@ -70,6 +70,7 @@ class CountGrid:
     notes: tuple[str, ...] = ()  # which of several numeric columns were used, and how the times were read
     unused: Sequence[str] = ()  # titles, remarks and columns of text, which are no reason for doubt
     filled: tuple[tuple[date, int], ...] = ()  # date and minute of each count that is 0 for want of a row
+    skipped: frozenset[tuple[date, int]] = frozenset()  # the unknown counts whose time the table skips
 
     @property
     def doubts(self) -> tuple[tuple[str, str], ...]:
@@ -77,13 +78,26 @@ class CountGrid:
 
         Each warning is a pair of a message and the cells concerned.
         """
-        unknown = [_format_slot(day, minute) for day, minute in self.unknown]
+        unknown = [
+            _format_slot(day, minute) for day, minute in self.unknown if (day, minute) not in self.skipped
+        ]
         warnings = (
             (gettext_noop("titles, totals and other sheets were ignored"), self.left_out),
             (gettext_noop("empty cells are treated as unknown, not as 0"), unknown),
         )
         messages = [(problem, format_short_list(cells)) for problem, cells in warnings if cells]
-        return (*((note, "") for note in (*self.notes, *self._describe_filled())), *messages)
+        return (
+            *((note, "") for note in (*self.notes, *self._describe_filled(), *self._describe_skipped())),
+            *messages,
+        )
+
+    def _describe_skipped(self) -> list[str]:
+        note = gettext_noop(
+            "times that the table skips get the rate of the time before ({}); if nobody comes then, leave "
+            "them out of the opening hours or add rows of 0"
+        )
+        slots = [_format_slot(*slot) for slot in self.unknown if slot in self.skipped]
+        return [lazy_format(note, format_short_list(slots))] if slots else []
 
     def _describe_filled(self) -> list[str]:
         note = gettext_noop(
@@ -200,6 +214,7 @@ def find_count_grid(
                 notes=tuple(dict.fromkeys(merged.notes + grid.notes)),
                 unused=[*dict.fromkeys((*merged.unused, *grid.unused))],
                 filled=merged.filled + grid.filled,
+                skipped=merged.skipped | grid.skipped,
             )
         elif any(map(any, sheet)):
             omitted.append(lazy_format("sheet {}", name))
@@ -253,9 +268,10 @@ def _find_grid_in_cells(sheet: Sheet, fill_value: float | None, choose: ChooseCo
         for number, days in sorted(with_times, key=lambda head: -len(head[1]))[:_MAX_HEADERS_TRIED]:
             if (grid := _build_grid(merge_day_columns(table[number:], days, choose))) is not None:
                 zone = describe_zone(cell for row in table[number + 1 :] for cell in row[: min(days)])
-                unknown = grid.unknown if fill_value is None else (*grid.unknown, *_list_skipped_slots(grid))
+                skipped = [] if fill_value is None else _list_skipped_slots(grid)
+                grid = replace(grid, unknown=(*grid.unknown, *skipped), skipped=frozenset(skipped))
                 unused = preview_rows(table[:number])
-                return replace(grid, unknown=unknown, notes=(*grid.notes, *zone), unused=unused)
+                return replace(grid, notes=(*grid.notes, *zone), unused=unused)
     # A whole column of dates can resolve an ambiguity that a single row cannot.
     pivoted = pivot_rows(tables[1], fill_value, choose)
     if pivoted is None and first_error is not None:

@@ -15,6 +15,7 @@ from journeysim import fit_churn
 from journeysim.calibration.churn.customers import _fit_records
 from journeysim.calibration.churn.reading import read_churn_records
 from journeysim.calibration.churn.records import TableOptions
+from journeysim.tables.grids.count_tables import find_count_grid
 
 FIRST_DAY, LAST_DAY = date(2019, 1, 1), date(2024, 12, 31)
 
@@ -41,7 +42,7 @@ def read(table, **options):
 def test_minimum_term_is_no_missing_history(months, options):
     records = read(list_customers(months * 365 // 12, **options), until=LAST_DAY)
     assert (records.since, records.warnings) == (FIRST_DAY, ())
-    term = re.search(r"first (\d+) months or so, which was read as a minimum term", records.notes[0])
+    term = re.search(r"first (\d+) months or so, .* read as a minimum term", records.notes[0])
     assert int(term[1]) in (months, months + 1)
 
 
@@ -50,7 +51,7 @@ def test_missing_history_is_no_minimum_term(term_days, joining_days):
     since = date(2022, 1, 1)
     records = read(list_customers(term_days, joining_days=joining_days, since=since), until=LAST_DAY)
     assert records.since.replace(day=1) == since
-    assert "minimum term" not in " ".join(records.notes + records.warnings)
+    assert "read as a minimum term" not in " ".join(records.notes + records.warnings)
 
 
 @pytest.mark.parametrize("size", [150, 200, 250, 300])
@@ -66,6 +67,22 @@ def test_term_of_a_single_cohort_is_a_doubt_that_since_settles():
     assert "minimum term" in records.warnings[0]
     assert "--since" in records.warnings[0]
     assert read(table, since=date(2020, 1, 1)).warnings == ()
+
+
+@pytest.mark.parametrize("joining_days", [1, 10])
+@pytest.mark.parametrize("since", [date(2019, 10, 1), date(2020, 7, 1), date(2020, 10, 1)])
+def test_gap_of_an_unusual_length_is_no_term_unless_since_says_so(since, joining_days):
+    table = list_customers(0, joining_days=joining_days, since=since)
+    records = read(table)
+    assert records.since.replace(day=1) == since
+    if joining_days == 1:
+        assert f"--since DATE with the first day of joining, {FIRST_DAY}" in " ".join(records.notes)
+    assert read(table, since=FIRST_DAY).since == FIRST_DAY
+
+
+def test_clear_term_offers_no_date():
+    (note,) = read(list_customers(500), until=LAST_DAY).notes
+    assert note.endswith("read as a minimum term.")
 
 
 def test_cohort_that_is_whole_in_period_one_is_told_how_to_keep_that_period():
@@ -131,6 +148,47 @@ def test_last_losses_count_if_years_start_at_one():
     assert read(table).tables[0].lost.sum() == 430
 
 
+@pytest.mark.parametrize("first_year", [0, 1])
+@pytest.mark.parametrize("heading", ["lost", "drop"])
+@pytest.mark.parametrize("losses", LOSSES)
+def test_losses_that_repeat_the_fall_change_nothing(first_year, heading, losses):
+    counts = pl.DataFrame({"year": range(first_year, first_year + 5), "customers": KEPT})
+    alone, both = read(counts), read(counts.with_columns(pl.Series(heading, LOSSES[losses])))
+    assert (both.notes, both.warnings) == (alone.notes, alone.warnings)
+    assert both.tables[0].estimate_hazard() == pytest.approx(alone.tables[0].estimate_hazard())
+
+
+@pytest.mark.parametrize(
+    ("lost", "known"),
+    [([200, None, 110, 30, 20], [200, 90, 110, 30, 20]), ([150, 80, 70, 20, None], [150, 80, 70, 20])],
+)
+def test_empty_loss_is_unknown(lost, known):
+    records = read(pl.DataFrame({"tenure_years": range(5), "customers": KEPT, "lost": lost}))
+    assert records.tables[0].lost.tolist() == known
+    assert ("were left out" in " ".join(records.notes)) == (len(known) < len(lost))
+
+
+def test_row_of_losses_below_the_heading_cohort():
+    table = pl.DataFrame(
+        [["customers", *KEPT], ["lost", *LOSSES["from zero"]]], ["cohort", *"01234"], orient="row"
+    )
+    assert [each.lost.sum() for each in read(table).tables] == [430]
+
+
+@pytest.mark.parametrize("heading", ["churn", "churn rate"])
+def test_fall_in_percent_retained_is_no_second_cohort(heading):
+    rates = pl.DataFrame({"year": range(4), "retention": [100, 75, 60, 54]})
+    (both,) = read(rates.with_columns(pl.Series(heading, [0, 25, 15, 6]))).tables
+    assert not both.has_counts
+    assert both.estimate_hazard() == pytest.approx(read(rates).tables[0].estimate_hazard())
+
+
+def test_skipped_hours_are_not_called_empty_cells():
+    rows = [["time", "Mon", "Tue"], *([f"{hour}:00", 20.0, 25.0] for hour in (8, 9, 11))]
+    ((note, _),) = find_count_grid({"a": rows}, 0).doubts
+    assert re.search("rate of the time before.*10:00.*opening hours or add rows of 0", note)
+
+
 def follow_cohort(*monthly_churn):
     return (5000 * np.cumprod([1, *(1 - np.array(monthly_churn))])).round()
 
@@ -156,7 +214,7 @@ def test_poor_fit_names_only_its_own_cause(cause):
 def test_advice_on_falling_churn_works(tmp_path):
     table = pl.DataFrame({"month": range(37), "north": EARLY_DROP, "south": 2 * EARLY_DROP})
     fit = fit_churn(table)
-    assert "set churn.newcomer_months" in str(fit)
+    assert re.search("set churn.newcomer_months.* behaviour=FILE in Python", str(fit))
     fit.save(path := tmp_path / "behaviour.yaml")
     saved = yaml.safe_load(path.read_text(encoding="utf-8"))
     saved["churn"]["newcomer_months"] = 3

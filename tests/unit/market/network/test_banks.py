@@ -58,6 +58,14 @@ def test_a_dropped_column_of_banks_names_the_person_without_one(tmp_path):
     assert re.search(r"not used \(bank\).*no bank, found P119", warning)
 
 
+def test_a_gap_in_coverage_after_a_dropped_column_names_the_first_cause(tmp_path):
+    banks = ["ours"] * 59 + ["Hill Bank"] * 60
+    dropped, coverage = list_warnings(load_village(tmp_path, banks, customers=60))
+    assert "give their banks" in coverage
+    assert "market.customers" not in dropped + coverage
+    assert count_ours(load_village(tmp_path, banks, customers=60, rivals=read_rivals(coverage))) == 59
+
+
 def test_branches_keep_their_customers_if_a_rival_is_too_large(tmp_path):
     banks, branches = ["ours"] * 18 + ["Rival A"] * 102, {"Centre": {"customers": 18}}
     with pytest.raises(InputError, match="Rival A has more nodes than customers") as caught:
