@@ -148,6 +148,7 @@ def test_a_rewritten_option_stays_in_its_grid(name, path, saved):
     assert [*list_grid_points(reopen({path: saved}, name).written.data)] == [name]
 
 
+@pytest.mark.slow
 def test_a_run_with_a_refused_change_opens_with_its_numbers_and_one_warning(tmp_path):
     kept = ROOT / "tests/kept/3/runs/relative-changes-32235af4"
     file = shutil.copytree(kept, tmp_path / "run") / "scenario.yaml"

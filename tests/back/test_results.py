@@ -12,6 +12,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+import pytest
 from tests.back.test_scenario_results import update_scenario_results
 from tests.conftest import ROOT
 
@@ -60,6 +61,7 @@ def _differ(one: float | None, other: float | None) -> bool:
     return not math.isclose(one, other, rel_tol=1e-9, abs_tol=1e-12)
 
 
+@pytest.mark.slow
 def test_results_version_increases_when_metrics_or_columns_change() -> None:
     before, now = json.loads(FROZEN.read_text(encoding="utf-8")), compute_results()
     different = find_changes(before, now)

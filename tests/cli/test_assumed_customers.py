@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 
+import pytest
 from tests.support.commands import journeysim
 
 from journeysim import load_journey, load_scenario, what_if
@@ -15,6 +16,7 @@ def count_customers(scenario):
     return scenario.resolved["market"]["customers"]
 
 
+@pytest.mark.slow
 def test_a_branch_has_one_estimate_of_its_customers(tmp_path):
     assert journeysim("new", "mine", "--market", folder=tmp_path, typed=io.StringIO("\n30\n")).returncode == 0
     path = tmp_path / "mine" / "branch.yaml"

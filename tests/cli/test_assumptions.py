@@ -119,6 +119,7 @@ def test_run_rejects_a_behaviour_file(cli):
     )
 
 
+@pytest.mark.slow
 def test_saved_run_stores_the_complete_behaviour(cli, printed):
     cli.write("s.yaml", HEAD + "behaviour: evidence\n")
     done = cli("run", "s.yaml", "--set", "behaviour.word_of_mouth.told_bad=12", "--jobs", "1")
@@ -135,6 +136,7 @@ def test_saved_run_stores_the_complete_behaviour(cli, printed):
     )
 
 
+@pytest.mark.slow
 def test_output_is_chinese_for_a_chinese_map(printed):
     chinese = printed("yanglaojin")
     assert chinese.startswith("经验法则：")

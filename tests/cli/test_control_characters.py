@@ -55,6 +55,7 @@ def test_output_and_errors_show_control_characters_as_escapes(folder, arguments)
     assert r"\x1b" in done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_progress_bar_moves_the_cursor_but_escapes_its_title(folder, monkeypatch):
     monkeypatch.setenv("TERM", "xterm")
     done = journeysim("run", "s.yaml", "--jobs", "1", folder=folder, at_terminal=True)

@@ -46,6 +46,7 @@ def refused(folder: Path, journey: str = "map.yaml", output: str = "out.svg", **
     return done.stderr
 
 
+@pytest.mark.slow
 def test_draws_a_valid_map_and_rejects_an_invalid_one(shared_cli):
     drawn = shared_cli("draw", "map.yaml")
     assert drawn.returncode == 0, drawn.stderr
@@ -81,6 +82,7 @@ def test_unsupported_extension_is_rejected_before_reading_input(folder):
     assert "a.jpg: the file name must end in one of .svg, .png, .pdf, found .jpg" in problem
 
 
+@pytest.mark.slow
 def test_option_flag_selects_the_option_to_draw(folder):
     today = draw(folder, "run")
     more = draw(folder, "run", option="One more")

@@ -54,6 +54,7 @@ def open_served_page(folder, monkeypatch):
     return run
 
 
+@pytest.mark.slow
 def test_city_branch_is_served_without_an_argument(open_served_page):
     done, page = open_served_page()
     assert re.match(r"Opening the page in your browser: http://127\.0\.0\.1:\d+/\n", done.stdout)
@@ -93,6 +94,7 @@ def test_invalid_input_is_rejected(folder, arguments):
     assert done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("file", "name"), [("map.yaml", "Corner branch"), ("lesson.yaml", "City branch")])
 def test_demo_links_to_its_own_map_or_else_to_the_city_branch(folder, file, name):
     page = prepare_linked_page(folder / file, "en")

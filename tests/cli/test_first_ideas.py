@@ -64,10 +64,12 @@ def test_no_suggestions_when_waits_are_short(cli):
     assert "scenario" not in shown.partition("Based on")[0]
 
 
+@pytest.mark.slow
 def test_no_suggestions_for_a_long_run(cli, busy_map):
     assert "One more" not in cli("run", busy_map, "--replications", "51").stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", ["options: {Today: {}}\n", ""])
 def test_single_option_scenario_keeps_its_description_without_suggestions(cli, busy_map, options):
     text = (

@@ -66,6 +66,7 @@ def test_a_list_for_set_points_to_grid(folder, value, is_list):
     assert (done.returncode, "run map.yaml --grid" in done.stderr) == (2, is_list)
 
 
+@pytest.mark.slow
 def test_readers_get_the_singular_and_files_the_name(folder):
     said = command("run", "out", "-o", "a.csv", folder=folder).stdout
     assert "1 clerk " in said
@@ -101,6 +102,7 @@ def test_run_draws_the_sweep(folder):
     assert "number of clerks" in (folder / "a.svg").read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_a_folder_with_several_runs_lists_them(folder, tmp_path):
     for name in ("monday", "tuesday"):
         shutil.copytree(journeysim.open_run(folder / "out").folder, tmp_path / "two" / name)

@@ -11,6 +11,7 @@ TOTALS = "月份,客群,期初客户数,流失客户数,备注\n2026-01,贵宾,1
 GROWING_COHORT = "Cohort,Size,Month 1,Month 2,Month 3\n2026-01,1000,900,910,800\n"
 
 
+@pytest.mark.slow
 def test_json_names_the_files_and_the_reading(cli):
     (cli.folder / "c.csv").write_text(TOTALS, encoding="utf-8")
     document = json.loads(cli("fit-churn", "c.csv", "-o", "ours.yaml", "--json").stdout)

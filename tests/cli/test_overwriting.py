@@ -137,6 +137,7 @@ def test_python_call_is_refused(writer, folder):
     assert read_files(folder) == before
 
 
+@pytest.mark.slow
 def test_comparison_knows_its_inputs_after_a_change_of_folder(folder, monkeypatch):
     comparison = journeysim.run("variants.yaml", jobs=1)
     monkeypatch.chdir("saved")

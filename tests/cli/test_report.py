@@ -21,6 +21,7 @@ def test_report_from_run_and_from_saved_folder_are_identical(cli):
     assert str(cli.folder).encode() not in page
 
 
+@pytest.mark.slow
 def test_report_path_goes_to_stderr_with_json(cli):
     done = cli("run", "map.yaml", "--replications", "1", "--json", "--report")
     assert done.returncode == 0, done.stderr

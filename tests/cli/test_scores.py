@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from rich.cells import cell_len
 
 FEW = ("--replications", "3", "--jobs", "1")
@@ -40,6 +41,7 @@ touchpoints:
 """
 
 
+@pytest.mark.slow
 def test_json_has_scores_overall_by_touchpoint_and_by_segment(cli):
     document = json.loads(cli("run", "scenario.yaml", "--json", *FEW).stdout)
     today, more, same = document["options"]
@@ -62,6 +64,7 @@ def test_json_has_scores_overall_by_touchpoint_and_by_segment(cli):
         assert [difference[key] for key in ("difference", "low", "high", "p")] == [0.0, 0.0, 0.0, 1.0]
 
 
+@pytest.mark.slow
 def test_option_behaviour_affects_scores_but_not_waits(cli):
     text = (cli.folder / "scenario.yaml").read_text()
     changed = text.replace("  Nothing changed: {}", "  Touchy: {set: {behaviour.waiting.overestimation: 4}}")
@@ -71,6 +74,7 @@ def test_option_behaviour_affects_scores_but_not_waits(cli):
     assert versus["wait_mean_min"]["difference"] == 0
 
 
+@pytest.mark.slow
 def test_tables_show_scores_and_name_the_worst_point(cli):
     cli.write("two.yaml", BRANCH)
     done = cli("run", "two.yaml", "--table", "all", *FEW)
@@ -85,6 +89,7 @@ def test_tables_show_scores_and_name_the_worst_point(cli):
     assert "-" in form.split()
 
 
+@pytest.mark.slow
 def test_single_touchpoint_has_no_emotion_curve(cli):
     done = cli("run", "map.yaml", "--table", "all", *FEW)
     assert "By touchpoint" in done.stdout

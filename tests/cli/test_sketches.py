@@ -27,6 +27,7 @@ def call(folder, *words):
     return journeysim(*words, folder=folder)
 
 
+@pytest.mark.slow
 def test_table_becomes_a_map_that_keeps_its_notes_and_marks_its_guesses(tmp_path):
     (tmp_path / "steps.csv").write_text(TABLE, encoding="utf-8")
     assert call(tmp_path, "new", "clinic", "--from", "steps.csv").returncode == 0
@@ -85,6 +86,7 @@ def test_names_alone_can_be_drawn(tmp_path):
     assert "a simulation needs arrivals" in call(tmp_path, "check", "notes.yaml").stderr
 
 
+@pytest.mark.slow
 def test_check_and_saved_run_list_the_defaults(tmp_path):
     (tmp_path / "map.yaml").write_text(SHORT, encoding="utf-8")
     (tmp_path / "q.yaml").write_text("scenario: Q\njourney: map.yaml\ndays: 1\nreplications: 2\n", "utf-8")
@@ -201,6 +203,7 @@ def test_software_is_known_by_its_place_or_by_a_flag(tmp_path, text, flags, said
     assert said in make(tmp_path, text, *flags)[0]
 
 
+@pytest.mark.slow
 def test_a_short_wait_is_a_queue_unless_the_user_says_otherwise(tmp_path):
     table = "Step,Who,Waiting\nCome,Me,\nAsk,Clerk,10 min\nFetch,Clerk,6 days\n"
     for folder, flags, first in (("a", [], None), ("b", ["--column", "wait=waiting"], 10)):

@@ -36,6 +36,7 @@ def test_examples_and_presets():
     ] == []
 
 
+@pytest.mark.slow
 def test_manual_and_notebooks():
     files = set(find_files("README*.md", "docs/**/*.md", "notebooks/*.ipynb", "journeys/**/*.md"))
     files -= {ROOT / "docs/reference/results.md"}  # lists the former names

@@ -5,6 +5,8 @@ import yaml
 from tests.conftest import ROOT
 from tools import next_steps
 
+import journeysim
+
 
 def test_it_runs_the_example_of_the_readme():
     file = (ROOT / "Makefile").read_text(encoding="utf-8").split("/journeysim run ")[1].split()[0]
@@ -12,6 +14,14 @@ def test_it_runs_the_example_of_the_readme():
     del bundled["labels"]
     readme = (ROOT / "README.md").read_text(encoding="utf-8")
     assert bundled == yaml.safe_load(readme.split("file=branch.yaml\n")[1].split("```")[0])
+
+
+@pytest.mark.usefixtures("once_without_long_horizon")
+def test_the_example_shortens_the_wait_and_passes_the_check_on_simpy():
+    """It stays among the fast tests, however long it takes, because it is a newcomer's first command."""
+    run = journeysim.run("advisers-help", replications=2, months=1, jobs=1, set={"market.warm_up_months": 1})
+    assert run["Advisers help"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
+    assert [day.option for day in run._checked_days] == ["Today", "Advisers help"]
 
 
 @pytest.mark.parametrize(("language", "heading"), [("en", "What to try next"), ("zh", "接下来")])

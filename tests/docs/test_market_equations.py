@@ -241,6 +241,7 @@ def test_margins_and_costs(monthly_cases, growth, extra_cases):
     assert_allclose(option.compute_cash_flow(BEHAVIOUR.money), margins - costs)
 
 
+@pytest.mark.slow
 def test_npv():
     PAGE.states(
         r"\text{NPV} = \sum_{t=1}^{36} \frac{\text{margins}_t - \text{costs}_t}{1.1^{t/12}}",

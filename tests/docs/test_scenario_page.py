@@ -29,6 +29,7 @@ def test_every_metric_is_documented() -> None:
     assert sorted(listed) == sorted(map(to_current_metric, FIGURES))
 
 
+@pytest.mark.slow
 def test_option_example() -> None:
     options = block("One more teller").options
     assert [option.name for option in options] == ["Today", "Five tellers", "2 machines", "4 machines"]
@@ -52,6 +53,7 @@ def test_branches_are_changed_together_or_singly() -> None:
     assert counts == [[4, 4, 4], [4, 5, 5], [4, 4, 5]]
 
 
+@pytest.mark.slow
 def test_period_and_contrast_example() -> None:
     bad = block("A bad month")
     assert [option.passes for option in bad.options] == [False, True, False, True]

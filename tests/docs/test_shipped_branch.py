@@ -77,6 +77,7 @@ def test_booked_customers_mostly_arrive_early_with_few_no_shows(today: pl.DataFr
     assert set(today.filter(pl.col("touchpoint") == "appointment")["need"]) == {"booked_advice"}
 
 
+@pytest.mark.slow
 def test_the_teller_is_held_while_the_supervisor_approves(branch: Journey) -> None:
     slow = {"touchpoints.approval.service_time": {"constant": "15 min"}}
     longer = run(branch.patched(slow), replications=2, jobs=1, steps=False).options[0]
@@ -99,6 +100,7 @@ def test_complaints_have_their_own_room_and_priority(branch: Journey, today: pl.
     assert visits(complaints) / visits(today) == pytest.approx(0.0115, abs=0.002)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PATCHES)
 def test_results_match_the_readme(branch: Journey, today: pl.DataFrame, name: str) -> None:
     text = (ROOT / "journeys/README.md").read_text(encoding="utf-8").split("\n## ")[1]

@@ -126,6 +126,7 @@ def test_document_delay_matches_the_log(steps: pl.DataFrame) -> None:
     assert set(contacts["date"].dt.weekday()) == {1, 2, 3, 4, 5, 6}
 
 
+@pytest.mark.slow
 def test_case_without_problems_takes_four_contacts() -> None:
     journey = load_journey(ROOT / "journeys/six-calls.yaml")
     smooth = journey.patched(

@@ -45,6 +45,7 @@ def test_page_lists_every_table() -> None:
     assert COLUMNS.keys() == {*TABLES, "run.npv"}
 
 
+@pytest.mark.slow
 def test_page_lists_every_column(run: journeysim.Run) -> None:
     # `Run.table` refuses an empty table, and adds `metric_name` to any other that has `metric`.
     found = {name: {*table.select(run).columns, "metric_name"} for name, table in RESULT_TABLES.items()}

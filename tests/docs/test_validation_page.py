@@ -121,6 +121,7 @@ def test_summary_of_the_published_figures_matches_their_table() -> None:
     assert max(*mortgages, *problems, *resolution[1:]) < 0.85
 
 
+@pytest.mark.slow
 def test_seven_years_of_fader_and_hardies_cohorts_predict_twelve() -> None:
     assert render_table("cohorts") == read_published_table("cohorts"), (
         "run: python tools/validation.py cohorts"

@@ -61,6 +61,7 @@ def test_further_lines_change_the_results_of_their_example_without_a_warning(nam
     assert [line for line, results in zip(lines, changed, strict=True) if results.equals(today)] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "line"), [row for row in FURTHER_LINES if row[1].startswith("market.")])
 def test_market_lines_change_the_market_without_a_warning(name, line):
     usual, changed = (parse_scenario(SCENARIOS[name] + more, name, ROOT) for more in ("", f"set: {{{line}}}"))

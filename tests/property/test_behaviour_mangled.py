@@ -101,6 +101,7 @@ def test_any_behaviour_section_is_accepted_or_rejected(changes: Any, odd: Any, f
     assert again.options[0].behaviour == found.options[0].behaviour
 
 
+@pytest.mark.slow
 @given(st.text(st.characters(exclude_categories=["Cs"]), max_size=30), NUMBERS)
 def test_any_behaviour_path_is_set_or_rejected(path: str, value: Any) -> None:
     text = SCENARIO + to_yaml({"set": {f"behaviour.{path}": value}})

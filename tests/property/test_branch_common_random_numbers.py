@@ -188,6 +188,7 @@ def test_advanced_features_preserve_first_contacts(change: str) -> None:
     assert first[0].join(first[1], on=first[0].columns, how="semi").height == first[0].height
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", CHANGES)
 def test_unrelated_changes_preserve_arrivals_and_service_times(change: str) -> None:
     other_data = changed(BUSY, CHANGES[change])

@@ -175,6 +175,7 @@ def test_invariants_hold_on_busy_days(at_close: str) -> None:
     assert_rules_hold(make_journey(changed(BUSY, {"hours.at_close": at_close})), 4)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("at_once", [False, True])
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
 def test_invariants_hold_with_all_features(at_close: str, at_once: bool) -> None:

@@ -35,6 +35,7 @@ def people_in_line(day: StepArrays, moment: int) -> int:
     return int(((day.joined <= moment) & (moment < end)).sum())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "changes",
     [
@@ -131,6 +132,7 @@ def test_more_servers_never_increase_any_wait(
     assert (waits(many) <= waits(fewer)).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(st.sampled_from(SERVICES), st.integers(1, 3), st.integers(0, 99))
 def test_more_arrivals_never_reduce_existing_waits(service: dict[str, Any], count: int, seed: int) -> None:

@@ -48,6 +48,7 @@ def describe_cases(batch):
     return {key: value.tolist() if isinstance(value, np.ndarray) else value for key, value in cases.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_schedulers_agree_while_the_map_changes(seed):
     first, second = (make_journey(draw_back_office(each)) for each in (seed, seed + 1000))

@@ -110,6 +110,7 @@ def test_maps_cover_every_unserved_outcome() -> None:
     }
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(any_map, st.sampled_from([0.1, 5.0, 90.0]), st.integers(0, 3))
 def test_longer_wait_never_improves_a_score(data: dict[str, Any], minutes: float, some: int) -> None:
@@ -134,6 +135,7 @@ def test_longer_acceptable_wait_never_lowers_a_score(data: dict[str, Any]) -> No
         assert (many.score >= few.score).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(any_map, st.floats(0, 1), st.floats(0, 1))
 def test_higher_attentiveness_never_lowers_a_score(data: dict[str, Any], one: float, other: float) -> None:
@@ -158,6 +160,7 @@ def assert_same(one: ScoreTotals, other: ScoreTotals) -> None:
     assert np.array_equal(one.sums, other.sums)
 
 
+@pytest.mark.slow
 def test_totals_are_additive_over_days() -> None:
     days = list_open_days(make_journey(BUSY), MONDAY, 5)
     one, two = score_totals(BUSY, days[:2]), score_totals(BUSY, days[2:])
@@ -166,6 +169,7 @@ def test_totals_are_additive_over_days() -> None:
     assert (one.sums[0] != two.sums[0]).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=15)
 @given(any_map)
 def test_totals_match_visits_and_steps(data: dict[str, Any]) -> None:

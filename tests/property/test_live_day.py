@@ -131,6 +131,7 @@ def whole_days(monkeypatch):
     return seen
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CHANGES)
 def test_contacts_have_the_same_effect_without_repeating_the_day(name, whole_days):
     journey = make_journey(changed(DESK, CHANGES[name]))
@@ -141,6 +142,7 @@ def test_contacts_have_the_same_effect_without_repeating_the_day(name, whole_day
         assert len(whole_days) <= 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", [Hurry(), attach_processes(None, [relieve])], ids=["rules", "processes"])
 def test_users_code_has_the_same_effect(rules):
     assert compare_with_repetition([make_journey(changed(DESK, FILES))] * 2, rules=rules) > 3
@@ -154,6 +156,7 @@ def test_replayed_customers_keep_their_service_times():
     assert compare_with_repetition([journey]) > 3
 
 
+@pytest.mark.slow
 def test_a_map_with_outcomes_knows_the_history_of_inherited_cases():
     before, after = changed(DESK, CHANGES["more returns than first visits"]), changed(DESK, OUTCOME)
     assert compare_with_repetition([make_journey(before), make_journey(after)], follows_all=False) > 3

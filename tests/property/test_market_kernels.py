@@ -105,6 +105,7 @@ SHARE = st.one_of(st.floats(0, 1), st.sampled_from([0.0, 1.0]))
 BELOW_ONE = st.one_of(st.floats(0, 0.999999), st.sampled_from([0.0, 0.12]))
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(states(), exposures(), BELOW_ONE, BELOW_ONE, SHARE)
 def test_reputation_stays_within_bounds(
@@ -135,6 +136,7 @@ def test_exposure_order_does_not_affect_reputation(state: State, heard: Combined
     assert_allclose(state.heard, other.heard, rtol=0, atol=1e-12)
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(states(), exposures(), st.integers(0, 1999))
 def test_reputation_is_monotonic_in_exposures(state: State, heard: CombinedExposures, which: int) -> None:
@@ -163,6 +165,7 @@ def test_reputation_is_monotonic_in_exposures(state: State, heard: CombinedExpos
     assert (better.heard - with_it.heard >= -1e-12).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(states(), st.lists(st.tuples(st.integers(0, PEOPLE - 1), UNIT, UNIT), min_size=1, max_size=80), SHARE,
        SHARE, EXTREME, SHARE)  # fmt: skip

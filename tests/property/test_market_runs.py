@@ -38,6 +38,7 @@ def plain() -> Run:
     return run(make_scenario(OPTIONS), jobs=1)
 
 
+@pytest.mark.slow
 def test_network_has_no_effect_without_word_of_mouth() -> None:
     tied, alone = (
         run(make_scenario(market={"network": network}, set=SILENT), jobs=1)
@@ -48,6 +49,7 @@ def test_network_has_no_effect_without_word_of_mouth() -> None:
     assert tied.options[0].metrics["told_bad"].mean == 0
 
 
+@pytest.mark.slow
 def test_unchanged_option_differs_by_exactly_zero(plain: Run) -> None:
     same = plain.differences.filter(pl.col("option") == "Same")
     seen = same.filter(pl.col("n") > 1)
@@ -57,6 +59,7 @@ def test_unchanged_option_differs_by_exactly_zero(plain: Run) -> None:
     assert more.filter(pl.col("difference") != 0).height > 30
 
 
+@pytest.mark.slow
 def test_options_do_not_affect_each_other(plain: Run) -> None:
     fewer = dict(reversed(list(OPTIONS.items())[:2]))
     found = run(make_scenario(fewer, baseline="Today"), jobs=1)
@@ -70,6 +73,7 @@ def test_number_of_jobs_does_not_affect_results(plain: Run) -> None:
     assert_frame_equal(found.steps, plain.steps, check_exact=True)
 
 
+@pytest.mark.slow
 def test_rival_order_does_not_affect_results(plain: Run) -> None:
     turned = {"rivals": dict(reversed(list(MARKET["rivals"].items())))}
     one, other = sorted_metrics(plain), sorted_metrics(run(make_scenario(OPTIONS, turned), jobs=1))
@@ -83,6 +87,7 @@ def test_rival_order_does_not_affect_results(plain: Run) -> None:
     assert banks == ["", "Rival B", "Rival A"]
 
 
+@pytest.mark.slow
 def test_customers_and_people_are_conserved_every_month(plain: Run) -> None:
     def values(scope: str, metric: str) -> pl.DataFrame:
         found = plain.months.filter(pl.col("scope") == scope, pl.col("metric") == metric)
@@ -103,6 +108,7 @@ def test_customers_and_people_are_conserved_every_month(plain: Run) -> None:
     assert_allclose(values("bank", "gained")["value"].list.sum(), values("bank", "lost")["value"].list.sum())
 
 
+@pytest.mark.slow
 def test_flows_between_banks_match_gains_and_losses(plain: Run) -> None:
     whole = plain.metrics.filter(pl.col("month") == 0)
     went, moves = whole.filter(pl.col("scope") == "flow"), whole.filter(pl.col("scope") == "bank")

@@ -103,6 +103,7 @@ def test_a_loan_to_the_group_s_own_queue_changes_nothing():
     assert lent.metrics.equals(plain.metrics)
 
 
+@pytest.mark.slow
 def test_a_clerk_who_is_lent_all_day_touches_no_file():
     files = changed(
         SHOP,
@@ -155,6 +156,7 @@ def test_the_wages_of_removed_staff_are_known(instead, saved):
     assert get_costs(result) == pytest.approx([FULL_PAY] * 2 + [FULL_PAY - saved] * 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("language", "words"), [("en", "go unpaid"), ("zh", "不计工资")])
 def test_the_answer_names_unpaid_time_as_the_source_of_a_saving(language, words):
     processes = {"Cut": [remove], "Pause": during("pause_staff", "advisers")}

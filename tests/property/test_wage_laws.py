@@ -68,6 +68,7 @@ def draw_staff(luck):
     return luck.choice(rosters) | luck.choice([{}, {"more": 1}, {"absent": {"tue": 1}}])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(16))
 def test_opening_for_longer_never_lowers_wages(seed):
     luck = random.Random(seed)

@@ -35,6 +35,7 @@ def standard_error_of_variance(sample: np.ndarray) -> float:
     return float(np.sqrt(((deviations**4).mean() - sample.var() ** 2) / sample.size))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cv", [0.15, 0.5, 1.2])
 def test_daily_counts_are_overdispersed_with_the_same_mean(cv: float) -> None:
     """Counts are Poisson given the daily factor, so variance = mean + (cv * mean)^2."""
@@ -75,6 +76,7 @@ def test_daily_factor_is_shared_by_hours_and_segments() -> None:
     assert abs(np.corrcoef(days[1:], days[:-1])[0, 1]) < 4 / np.sqrt(DAYS)
 
 
+@pytest.mark.slow
 def test_higher_demand_keeps_the_daily_factors() -> None:
     """Scaling demand keeps all existing arrivals and the coefficient of variation of the daily factor."""
     fewer, few = counts(0.8)

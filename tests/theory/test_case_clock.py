@@ -54,6 +54,7 @@ def join(records, table):
 # -- the clock ---------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_contact_follows_work_on_a_file_at_once_or_at_the_next_opening():
     steps = {"form": app("8 min", "decide"), "decide": file(fixed("15 min"), "sign"), "sign": app("3 min")}
     cases = join(replicate(describe(60, steps), count=2), "cases").drop_nulls("end")
@@ -67,6 +68,7 @@ def test_contact_follows_work_on_a_file_at_once_or_at_the_next_opening():
     assert set((late["end"].dt.date() - late["start"].dt.date()).dt.total_days()) == {1, 3}
 
 
+@pytest.mark.slow
 def test_delay_under_a_day_and_its_patience_count_clock_time():
     rule = {"to": "sign", "after": "90 min", "patience": {"exponential": {"mean": "5 h"}}}
     data = describe(
@@ -79,6 +81,7 @@ def test_delay_under_a_day_and_its_patience_count_clock_time():
     assert_metric(records, "success_fraction", exp(-1.5 / 5))
 
 
+@pytest.mark.slow
 def test_delay_of_days_ends_on_the_next_open_date():
     steps = {"form": app(then=[{"to": "sign", "after": "2 days"}]), "sign": app()}
     assert_metric(replicate(describe(100, steps)), "days_to_success_mean", (2 + 2 + 2 + 4 + 3) / 5)
@@ -168,6 +171,7 @@ def compute_satisfied_share(score):
     return NormalDist().cdf((score - BEHAVIOUR.visits.satisfied_score) / spread)
 
 
+@pytest.mark.slow
 def test_punctual_letter_scores_like_a_working_self_service_step():
     records = replicate(order_card())
     (score,) = set(join(records, "timeline").filter(place="order")["service_score"])
@@ -175,6 +179,7 @@ def test_punctual_letter_scores_like_a_working_self_service_step():
     assert all(record.metrics["visit_promoter_score"] > 0 for record in records)
 
 
+@pytest.mark.slow
 def test_broken_promise_is_felt_only_through_its_score():
     kept, unfelt, felt = (
         replicate(order_card(**need), count=1)[0]
@@ -196,6 +201,7 @@ def test_broken_promise_is_felt_only_through_its_score():
     assert set(blamed.filter(col("score") < 0, col("place") != "order")["place"]) == {"order -> letter"}
 
 
+@pytest.mark.slow
 def test_late_case_that_ends_without_a_contact_is_rated():
     steps = {"form": app(then="work"), "work": file(fixed("3 days"))}
     unfelt, felt = (

@@ -49,6 +49,7 @@ def list_simulated(options, journey=None):
     return [each.name for each in (today, *others) if needs_long_horizon(each, today)]
 
 
+@pytest.mark.slow
 def test_only_plain_changes_are_extrapolated():
     assert list_simulated(PLAIN | RETURNS | UNSAFE) == [*UNSAFE]
 

@@ -77,12 +77,14 @@ def test_requested_share_of_ties_is_rewired():
     assert far.pvalue > 1e-3
 
 
+@pytest.mark.slow
 def test_small_worlds_are_connected():
     for rewire in (0, 0.25, 1.0):
         assert count_components(small_world(PEOPLE, 16, rewire, RandomStreams(3, 0))) == 1
     assert count_components(small_world(1000, 2, 0, RandomStreams(3, 0))) == 1
 
 
+@pytest.mark.slow
 def test_scale_free_degree_distribution_matches_theory():
     """P(k) = 2 m (m + 1) / (k (k + 1) (k + 2)) (Bollobás, Riordan, Spencer & Tusnády 2001)."""
     network = scale_free(PEOPLE, 16, RandomStreams(4, 0))
@@ -106,6 +108,7 @@ def test_scale_free_degree_tail_has_exponent_3():
     assert tail.size > 2000
 
 
+@pytest.mark.slow
 def test_block_model_has_requested_homophily():
     """A segment of share s has within + (1 - within) * s of its ties inside it (Coleman 1958)."""
     segment = np.repeat([0, 1, 2], [70_000, 20_000, 10_000])
@@ -141,6 +144,7 @@ def test_block_model_at_zero_and_full_homophily():
     assert np.all(segment[apart.tie] == np.repeat(segment, apart.ties))
 
 
+@pytest.mark.slow
 def test_random_network_degrees_are_poisson():
     network = random_ties(PEOPLE, 8, RandomStreams(6, 0))
     assert (

@@ -23,6 +23,7 @@ def by_month(run, metric):
     return rows.group_by("month").agg(pl.col("value").mean()).sort("month")["value"].to_numpy()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("young", "old", "changes"),
     [
@@ -43,6 +44,7 @@ def test_every_replication_reproduces_the_churn_of_each_segment(young, old, chan
     assert values(run, "customers_end").mean() == pytest.approx(1000, rel=0.06)
 
 
+@pytest.mark.slow
 def test_other_segments_keep_the_default_churn_rate():
     settings = {"set": {"behaviour.churn.annual_rate": 0.1}}
     run = simulate(town(customers=1000, warm_up_months=12, churn_per_year={"young": 0.4}, settings=settings))
@@ -61,6 +63,7 @@ class ConstantHazard(MarketRules):
         return 0.3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("discount", [pytest.param(0, marks=pytest.mark.slow), 0.1])
 def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
     changes = {"churn.died": 0, "churn.moved": 0, "money.served_share": 0, "money.discount_rate": discount}

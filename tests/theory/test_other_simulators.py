@@ -131,6 +131,7 @@ def test_shortest_queue_with_and_without_jockeying() -> None:
     assert waits_min(with_log(make_journey(together), came), 1) == [pytest.approx(0.300, abs=0.0006)]
 
 
+@pytest.mark.slow
 def test_non_preemptive_priorities() -> None:
     """Hillier & Lieberman's County Hospital, where priority patients do not interrupt a service."""
     shares = {"critical": 0.1, "serious": 0.3, "stable": 0.6}

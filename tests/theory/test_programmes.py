@@ -43,6 +43,7 @@ def assert_mean(values, expected):
     assert abs(np.mean(values) - expected) < 3.5 * np.std(values, ddof=1) / np.sqrt(len(values))
 
 
+@pytest.mark.slow
 def test_save_call_retains_its_share_and_pays_per_call():
     ((_, option),) = simulate({"win_back": 0.2, "cost_each": 10}, months=12)
     assert retention(option) == pytest.approx((1 - 0.8 * P) ** 12)
@@ -127,6 +128,7 @@ def test_delayed_win_back_filters_by_tenure_at_churn():
     assert monthly(option, "programme_treated")[1] == pytest.approx(recent, rel=0.03)
 
 
+@pytest.mark.slow
 def test_referral_converts_its_share_of_recommendations():
     errors = []
     for today, option in simulate(
@@ -143,6 +145,7 @@ def test_referral_converts_its_share_of_recommendations():
     assert np.std(errors) < 0.15
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("key", "factor"), [({}, 0.82), ({"referred_churn": 0.5}, 0.5)])
 def test_referred_customers_churn_less_after_programme_ends(key, factor):
     programme = {"referral_conversion_rate": 1, "until": "2027-01-31"} | key

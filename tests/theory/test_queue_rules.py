@@ -46,6 +46,7 @@ def test_callback_is_accepted_with_its_probability() -> None:
     assert found["callback_fraction"] == pytest.approx(0.5 * 0.3, abs=0.01)
 
 
+@pytest.mark.slow
 def test_two_lines_that_share_four_places_turn_away_6_of_26() -> None:
     """At a load of 1 per line all 26 states are equally likely, and 6 have no room for a given newcomer."""
     found = steady_state(
@@ -59,6 +60,7 @@ def test_two_lines_that_share_four_places_turn_away_6_of_26() -> None:
     assert found["rejected_fraction"] == pytest.approx(6 / 26, abs=0.005)
 
 
+@pytest.mark.slow
 def test_reserve_line_gives_the_mean_wait_of_a_shared_line() -> None:
     def mean_wait(line: str, **changes: Any) -> float:
         reserve = {"count": 1, "serves": [{line: {"from_length": 4}}]}

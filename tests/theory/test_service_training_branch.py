@@ -255,6 +255,7 @@ touchpoints:
 """
 
 
+@pytest.mark.slow
 def test_unaware_customers_use_the_kiosk_only_when_told(tmp_path: Any) -> None:
     """A minimal map allows every step to be checked."""
     (tmp_path / "map.yaml").write_text(KNOWLEDGE)

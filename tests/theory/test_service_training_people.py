@@ -46,6 +46,7 @@ def apply_visits(state: State, score: np.ndarray, day: int) -> None:
     update_satisfaction(state, make_visits(score, day), RULES, np.ones(1), STREAMS)
 
 
+@pytest.mark.slow
 def test_variable_service_lowers_satisfaction() -> None:
     """No rule states this effect: the same mean score with a higher variance must lower satisfaction."""
     number, visits = 4000, 40

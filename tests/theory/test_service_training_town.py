@@ -133,6 +133,7 @@ def test_variable_service_lowers_satisfaction(city: Town) -> None:
     assert np.mean(slopes) + Z_CRITICAL * error < -0.1
 
 
+@pytest.mark.slow
 def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
     """A tells B and B tells C, which changes our reputation with them but not their satisfaction.
 
@@ -186,6 +187,7 @@ def choice_probabilities(chose: Choices) -> np.ndarray:
     return pull[:, people, chose.to] / pull.sum(axis=2)
 
 
+@pytest.mark.slow
 def test_choice_is_50_reputation_30_strength_20_convenience(
     city: Town,
 ) -> None:

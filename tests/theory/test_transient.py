@@ -91,6 +91,7 @@ def test_long_erlang_a_day_approaches_steady_state(servers):
         assert gaps[0] == pytest.approx(2 * gaps[1], rel=1e-6)
 
 
+@pytest.mark.slow
 def test_periods_after_warm_up_are_the_steady_state():
     """Earlier periods affect a period only through its initial state, so later periods converge."""
     cases = [
@@ -236,6 +237,7 @@ def test_mg1_day_with_exponential_service_is_the_mm1_day(arrivals, service):
     assert work.waited_fraction == pytest.approx(chain.waited_fraction, rel=1e-9)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("phases", [2, 5])
 def test_mg1_day_with_erlang_service_matches_phase_chain(phases):
     work = single_server_day(8, 8, 6, phases**-0.5)
@@ -244,6 +246,7 @@ def test_mg1_day_with_erlang_service_matches_phase_chain(phases):
     assert work.waited_fraction == pytest.approx(chain.waited_fraction, rel=1e-9)
 
 
+@pytest.mark.slow
 def test_mg1_day_converges_to_md1_as_cv_vanishes():
     constant = single_server_day(8, 8, 6, 0).wait_mean_min
     gaps = [single_server_day(8, 8, 6, cv).wait_mean_min - constant for cv in (0.1, 0.05)]
@@ -292,6 +295,7 @@ def test_feedback_is_equivalent_to_longer_service():
     assert network.nodes[0].queue_length_mean == pytest.approx(single.queue_length_mean, rel=1e-9)
 
 
+@pytest.mark.slow
 def test_first_tandem_node_is_independent_of_the_second():
     network, first = (
         network_day(8, [20, 0], [2, 6], [1, 3], [[0, 0.8], [0, 0]]),

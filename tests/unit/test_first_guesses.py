@@ -44,6 +44,7 @@ def test_csv_holds_the_summary_with_formulas_escaped(run, tmp_path):
     assert (table.columns, set(table["option"])) == (run.summary.columns, {"Today", "'=Three"})
 
 
+@pytest.mark.slow
 def test_plot_shows_the_waits_without_a_market(branch, run):
     assert [line.get_label() for line in run.plot().axes[0].lines] == list(OPTIONS)
     without_steps = branch.run(options=OPTIONS, days=2, steps=False, **FEW)
@@ -119,6 +120,7 @@ def test_dates_as_keys_are_accepted(branch):
     }
 
 
+@pytest.mark.slow
 def test_hint_for_a_scipy_distribution_gives_repeatable_runs(branch):
     distribution = stats.lognorm(s=0.5, scale=5)
     with pytest.raises(journeysim.InputError) as caught:

@@ -25,6 +25,7 @@ LOAN = BRANCH | {
 }
 
 
+@pytest.mark.slow
 def test_a_path_finds_a_rule_by_its_outcome_and_variants_show_the_outcomes():
     options = {"Today": {}, "All sign": {"touchpoints.counter.next.declined.probability": 0}}
     scenario = journeysim.what_if(journeysim.load_journey(LOAN), options, days=3)

@@ -58,6 +58,7 @@ def test_only_the_conveniences_import_upwards_even_for_types():
     assert upward == methods_of_results | plots | {"mends.py"}  # the hint on a key of a scenario
 
 
+@pytest.mark.slow
 def test_subpackages_export_only_names_used_elsewhere():
     """Other tests check the public packages, such as `report`, and the `FORMER_EXPORTS`."""
     imported = defaultdict(set)

@@ -93,12 +93,14 @@ def test_table_of_people_is_matched_by_id_and_never_by_row_number():
         order_by_person(network, frame.rename(columns={"id": "client"}), "age", None)
 
 
+@pytest.mark.slow
 def test_own_and_generated_networks_have_the_same_columns(run):
     generated = journeysim.run(MAP, market=MARKET, **SMALL)
     assert generated.stories.columns == run.stories.columns
     assert generated.network.columns == run.network.columns
 
 
+@pytest.mark.slow
 def test_saved_tables_have_metric_name_only_where_released_runs_do(run, tmp_path):
     folder = run.save(tmp_path / "run")
     named = [file.stem for file in folder.rglob("*.parquet") if "metric_name" in pl.read_parquet_schema(file)]
@@ -183,6 +185,7 @@ def test_grid_of_models_equals_variants_and_reopens(tmp_path):
     assert "under &quot;threshold&quot;" in journeysim.report.notebook_html(swept)
 
 
+@pytest.mark.slow
 def test_grid_combines_with_written_variants_up_to_the_limit():
     variants = {"usual": {}, "busy": {"set": {"arrivals.volume_factor": 2}}}
     scenario = journeysim.what_if(MAP, market=MARKET, grid=MODELS, variants=variants).patched(

@@ -46,6 +46,7 @@ def test_the_wide_table_has_a_row_for_each_option(run):
     assert table.loc["Two", "wait_mean_min"] == run["Two"]["wait_mean_min"]
 
 
+@pytest.mark.slow
 def test_a_run_can_be_pickled_also_after_use(run, market):
     for original in (run, market):
         document = original.to_json()
@@ -54,6 +55,7 @@ def test_a_run_can_be_pickled_also_after_use(run, market):
     assert pickle.loads(pickle.dumps(market)).stories.equals(market.stories)
 
 
+@pytest.mark.slow
 def test_the_pickle_of_a_saved_run_outlives_its_folder(run, tmp_path):
     saved = simulate(BRANCH, **SMALL, steps=True, out=tmp_path)
     pickles = pickle.dumps(saved), pickle.dumps(journeysim.open_run(saved.folder))
@@ -180,6 +182,7 @@ class FirstHand(MarketRules):
         return month.first_hand()
 
 
+@pytest.mark.slow
 def test_telling_is_not_inert_where_a_custom_rule_replaces_the_model_none(tmp_path):
     options = {"Today": {}, "Talkative": {"behaviour.word_of_mouth.told_bad": 20}}
     scenario = town(options, word_of_mouth={"model": "none"})

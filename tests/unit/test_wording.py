@@ -106,6 +106,7 @@ def list_fields(template):
     return re.findall(r"\{[^{}]*\}|--[a-z-]+", template)
 
 
+@pytest.mark.slow
 def test_no_message_loses_a_placeholder_or_a_flag():
     for language, words in (("en", CLINIC), ("zh", CHINESE_CLINIC)):
         plain = list(CHINESE if language == "en" else CHINESE.values())

@@ -65,6 +65,7 @@ def test_question_about_the_phone_does_not_lead_with_card_orders(settings):
     assert "backlog_mean" not in metrics
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("metric", "gain", "months"), [(LEVEL, 0.02, 0), (NPV, 1e5, 12)])
 def test_table_keeps_the_baseline_the_choice_and_the_runner_up(metric, gain, months):
     changes = {name: {metric: (rank * gain, gain / 100)} for rank, name in enumerate("BDAC", start=1)}
@@ -84,6 +85,7 @@ def test_column_holds_either_levels_or_marked_differences():
 # Costs and visits
 
 
+@pytest.mark.slow
 def test_cheaper_complaints_show_in_the_table_and_the_answer():
     journey = """
   arrivals: 6 per hour
@@ -101,6 +103,7 @@ def test_cheaper_complaints_show_in_the_table_and_the_answer():
     assert "no_cost_entered" not in facts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("arrivals", "added"), [("80 per day", None), ("10 per hour", 5 * 3 * 10)])
 def test_new_visits_are_claimed_only_if_arrivals_rise(arrivals, added):
     journey = "\n  arrivals: 80 per day\n  touchpoints: {call: {served_by: agents, service_time: 4 min}}\n"
@@ -142,6 +145,7 @@ def test_group_that_helps_at_a_queue_is_credited_only_with_its_own_customers():
 # The back office
 
 
+@pytest.mark.slow
 def test_saving_that_overloads_a_team_is_refused_even_with_two_replications():
     journey = PHONE_AND_CARDS.replace("clerks: 1", "clerks: {count: 2, cost_per_hour: 30}").replace(
         "15 min", "36 min"
@@ -168,6 +172,7 @@ def test_overloaded_team_is_the_first_bottleneck_and_is_stated_once(tmp_path):
     assert " ".join((printed.stdout + printed.stderr).split()).count("more work than they can do") == 1
 
 
+@pytest.mark.slow
 def test_catching_up_with_a_backlog_is_not_moved_work():
     journey = PHONE_AND_CARDS.replace("15 min", "45 min").replace("agents: 2", "agents: 4")
     option = "{set: {staff.clerks.count: 2, touchpoints.call.service_time: 4 min}}"

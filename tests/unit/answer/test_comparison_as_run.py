@@ -33,6 +33,7 @@ def comparison(scenario):
     return journeysim.compare(scenario, VARIANTS, rules={"mine": Silence()}, **QUICK)
 
 
+@pytest.mark.slow
 def test_own_model_applies_to_its_variant_alone(scenario, comparison):
     assert comparison["mine"].metrics.equals(simulate(scenario, rules=Silence()).metrics)
     assert comparison["cascade"].metrics.equals(simulate(scenario).metrics)
@@ -41,6 +42,7 @@ def test_own_model_applies_to_its_variant_alone(scenario, comparison):
     assert "your own model" not in " ".join(str(comparison["cascade"]).split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["retention", "summary", "churn by segment"])
 def test_a_table_stacks_those_of_the_variants(comparison, name):
     table = comparison.table(name)
@@ -50,10 +52,12 @@ def test_a_table_stacks_those_of_the_variants(comparison, name):
     assert set(comparison.table(name, option="Two")["option"]) == {"Two"}
 
 
+@pytest.mark.slow
 def test_npv_stacks_those_of_the_variants(comparison):
     assert comparison.npv.filter(variant="threshold").drop("variant").equals(comparison["threshold"].npv)
 
 
+@pytest.mark.slow
 def test_the_main_results_are_still_a_data_frame(comparison):
     table = comparison.table
     assert isinstance(table, pl.DataFrame)
@@ -97,6 +101,7 @@ def test_a_variant_is_written_like_an_option():
     assert comparison.changes["add"]["description"] == "A bigger branch"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "hint"),
     [
@@ -114,6 +119,7 @@ def test_other_ways_to_give_a_model_lead_to_the_right_one(scenario, arguments, h
     assert hint in str(error.value).partition("hint")[2]
 
 
+@pytest.mark.slow
 def test_a_run_shows_as_one_line_with_its_verdict(comparison):
     options = {"Today": {}, "Five": {"staff.tellers.count": 5}}
     alone = journeysim.run("four-tellers", days=1, replications=2, **QUICK)

@@ -38,6 +38,7 @@ def test_suggested_cost_covers_every_closed_hour(
     assert suggest_cost_line({"set": changes}, **tellers) == f"cost_per_year: {hours * 2 * 60}"
 
 
+@pytest.mark.slow
 def test_suggested_cost_includes_existing_option_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}}
     assert suggest_cost_line(closed | {"cost_per_year": 100}) == "cost_per_year: 1540"

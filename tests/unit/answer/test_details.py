@@ -52,6 +52,7 @@ def test_every_option_has_its_findings_one_to_a_line():
     assert "<li>It has a one-off cost of 900 CNY.</li>" in notebook_html(run)
 
 
+@pytest.mark.slow
 def test_tables_by_month_give_the_dates():
     run = simulate("start_date: 2028-01-31\nmarket: {customers: 300, months: 2}\n")
     for name in ("months", "retention"):

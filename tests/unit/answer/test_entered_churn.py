@@ -9,6 +9,7 @@ from tests.support.commands import journeysim
 from tests.support.small_branch import small_scenario
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("churn", "is_assumed"), [("{}", True), ("{regular: 0.12}", False)])
 def test_churn_entered_for_every_segment_is_not_called_assumed(tmp_path, churn, is_assumed):
     market = f"market: {{customers: 600, months: 1, warm_up_months: 1, churn_per_year: {churn}}}\n"

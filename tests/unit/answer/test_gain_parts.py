@@ -40,6 +40,7 @@ def simulate(folder, replications, margin=0, ratio=1, months=6, model="cascade",
     return journeysim.run(folder / "s.yaml", replications=replications, jobs=1, progress=None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [10, 16, 32])
 def test_range_encloses_80_percent_of_further_replications(count):
     """For uniform gains, a range's width is the share of further gains that it encloses."""

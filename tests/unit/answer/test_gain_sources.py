@@ -60,6 +60,7 @@ def get_npv(run):
     return run["Plan"]["npv_3_years"] - run["Today"]["npv_3_years"]
 
 
+@pytest.mark.slow
 def test_parts_add_up_as_measured_and_are_rounded_without_scaling():
     run = simulate(PHARMACY)
     assert sum(run["Plan"][part] for part in NPV_PARTS) == pytest.approx(get_npv(run))
@@ -75,6 +76,7 @@ def test_parts_add_up_as_measured_and_are_rounded_without_scaling():
     assert "stories" not in read_verdict(run)
 
 
+@pytest.mark.slow
 def test_the_served_part_is_what_its_assumption_adds_and_entered_figures_have_rows():
     usual = simulate(PHARMACY)
     entered = simulate(PHARMACY + "behaviour: {set: {money.served_share: 0, survey.promoter_score: 0}}")
@@ -132,6 +134,7 @@ def test_a_large_unsure_change_is_called_uncertain():
     )
 
 
+@pytest.mark.slow
 def test_a_journey_opens_with_its_weakest_steps_and_drop_outs_keep_no_promise():
     run = simulate(SCHOOL)
     assert re.match(
@@ -144,6 +147,7 @@ def test_a_journey_opens_with_its_weakest_steps_and_drop_outs_keep_no_promise():
     assert '"exam" is 14.0 days' in read_verdict(run.ask("time by step"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("worse", ["", ", staff.clerks.attentive_share: 0"])
 def test_a_new_mix_of_outcomes_is_no_fall_in_satisfaction_but_worse_service_is(worse):
     share = 0.4 if worse else 0.1

@@ -24,6 +24,7 @@ def run(changes, options=None, **market):
     return journeysim.run(scenario, replications=2, jobs=1, progress=None)
 
 
+@pytest.mark.slow
 def test_nothing_is_said_without_the_banks_own_links():
     result = run({})
     assert not any("own data" in line or "hazard" in line for line in describe_basis(result, None))
@@ -31,6 +32,7 @@ def test_nothing_is_said_without_the_banks_own_links():
     assert not any("hazard" in each.path for each in collect_assumptions(result.scenario).parameters)
 
 
+@pytest.mark.slow
 def test_own_and_assumed_links_are_listed():
     result = run({RATIO: "1.04 to 1.06"}, tenures=[5, 50])
     assert summarise_basis(result)[-2:] == (
@@ -54,6 +56,7 @@ def test_weak_evidence_and_a_doubled_wait_are_warned_of():
         assert warning in basis
 
 
+@pytest.mark.slow
 def test_a_ratio_beyond_the_models_reach_is_reported():
     assert "the most that the model can reproduce" in summarise_basis(run({RATIO: 9}))[-1]
 

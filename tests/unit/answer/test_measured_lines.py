@@ -17,6 +17,7 @@ from journeysim.utils.units import format_duration
 SERVICE = "touchpoints.counter.service_time.gamma.mean"
 
 
+@pytest.mark.slow
 def test_wait_gap_is_explained_by_the_wrong_parameter():
     truth = make_journey(changed(SMALL, {SERVICE: "7 min", "measured": {"counter": {"wait": "1 min"}}}))
     (true,) = compare_with_measurements(truth)
@@ -48,6 +49,7 @@ def test_short_durations_are_shown_in_seconds():
     assert in_time.startswith("counter: 80% were served within 20 s, ")
 
 
+@pytest.mark.slow
 def test_gap_within_random_variation_is_not_explained():
     served = {"share": 0.6, "within": "5 min"}
     journey = make_journey(changed(SMALL, {"measured": {"counter": {"wait": "2 min", "served": served}}}))

@@ -59,6 +59,7 @@ def test_saving_is_qualified_by_the_missing_wages(settings):
     check_short_answer(run)
 
 
+@pytest.mark.slow
 def test_target_prefers_the_option_whose_cost_is_known():
     run = simulate({"Swap": SWAP, "Teller": TELLER}).ask("mean wait at most 2 min")
     assert decide(run).option == "Teller"
@@ -72,6 +73,7 @@ def test_extra_teller_is_not_free_on_a_map_without_wages():
     assert '"Teller", the cheapest' not in read_verdict(run.ask("mean wait at most 2 min"))
 
 
+@pytest.mark.slow
 def test_passed_over_teller_does_not_come_at_no_extra_cost():
     journey = {
         "journey": "Two desks",
@@ -94,6 +96,7 @@ def test_budget_cannot_buy_people_without_a_wage():
     assert len([*_list_scenario_changes(scenario, {})]) == 1
 
 
+@pytest.mark.slow
 def test_wage_of_zero_is_an_entered_cost_under_a_target():
     run = simulate({"Free": {"staff.floaters": FLOATER | {"cost_per_hour": 0}}, "Teller": TELLER})
     assert '"Free", the cheapest' in read_verdict(run.ask("mean wait at most 2 min"))

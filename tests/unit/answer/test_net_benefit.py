@@ -33,6 +33,7 @@ def simulate(journey, options):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "minutes"),
     [
@@ -52,11 +53,13 @@ def test_minutes_saved_for_each_case(change, minutes):
     check_short_answer(run)
 
 
+@pytest.mark.slow
 def test_longer_form_is_stated_as_a_harm():
     changes = {"touchpoints.form.service_time": "+150%", "touchpoints.desk.service_time": "-50%"}
     assert "time per visit rises from 18.0 to 29.0 min" in read_verdict(simulate(IDLE, {"Form": changes}))
 
 
+@pytest.mark.slow
 def test_without_costs_the_largest_improvement_wins_and_nothing_is_cheapest():
     steps = {"desk": {"served_by": "clerks", "service_time": "6 min"}}
     journey = {"journey": "Busy", "arrivals": "25 per hour", "patience": "10 min", "touchpoints": steps}

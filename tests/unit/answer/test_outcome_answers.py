@@ -125,6 +125,7 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     ) == bool(value)
 
 
+@pytest.mark.slow
 def test_net_result_is_value_minus_all_costs():
     run = simulate(build_mortgage_scenario(MOST_DROP + FEW_DROP, 1800), 6)
     assert explain_choice(run).option == "Few drop out"
@@ -160,6 +161,7 @@ def test_a_market_without_values_does_not_rule_out_more_successes():
     assert any("give each outcome in the map a value" in sentence for sentence in advice.sentences)
 
 
+@pytest.mark.slow
 def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_shown():
     run = simulate(build_mortgage_scenario(MOST_DROP, named=False))
     advice = explain_choice(run)
@@ -171,6 +173,7 @@ def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_
     assert run.document["recommendation"]["lines"] == list(advice.lines)
 
 
+@pytest.mark.slow
 def test_a_log_shorter_than_the_warm_up_is_not_ranked(tmp_path):
     days = [dt.date(2027, 1, 4) + dt.timedelta(days=number) for number in range(5)]
     rows = [f"{day} {hour:02}:10" for day in days for hour in range(9, 17)]

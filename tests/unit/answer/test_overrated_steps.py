@@ -56,6 +56,7 @@ UNUSED = door() | {"needs.loan.start": "enter"} | share_at_door(0)
 WITHOUT_DOOR = {"set": {"needs.loan.start": "apply"}, "remove": ["touchpoints.door", "staff.hosts"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("today", "option", "is_said"),
     [
@@ -97,6 +98,7 @@ FILES = points(apply__next=hand_over("check"), check=file(4, "approve"), approve
 JOINED = {"set": points(apply__next=wait("sign", 10, 8)), "remove": ["touchpoints.sms"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("today", "option", "split"),
     [
@@ -117,6 +119,7 @@ def test_a_delay_whose_part_keeps_the_whole_acceptable_wait_is_noted(today, opti
     assert find(run(today, option), SPLIT) == (split and {"options": (split,), "routes": routes})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_no_other_note_displaces_them(language):
     found = run({}, door() | sms(8, 8))

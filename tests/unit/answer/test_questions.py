@@ -106,6 +106,7 @@ def test_a_quoted_name_is_a_step_even_if_a_channel_has_it_too():
     assert [parse_question(text, scenario).part for text in texts] == ["step", "channel", ""]
 
 
+@pytest.mark.slow
 def test_each_word_has_one_meaning():
     for entry in list_vocabulary():
         assert len({FIGURES[name].sign for name in entry["figures"]} - {0}) <= 1
@@ -134,6 +135,7 @@ def test_the_service_time_leaves_out_the_app():
     assert re.match(r'The mean service time at "line" is (5\.9|6\.)', read_verdict(simulate().ask("aht")))
 
 
+@pytest.mark.slow
 def test_a_new_mix_of_needs_is_no_fall_in_satisfaction():
     changes = "arrivals.volume_factor: 0.5, needs.book.share: 0.5, needs.change.share: 0.5"
     run = simulate(FERRY + f"options: {{Today: {{}}, Less web: {{set: {{{changes}}}}}}}")
@@ -152,6 +154,7 @@ def test_parts_that_are_alike_are_not_ranked():
     assert "does not clearly differ" in read_verdict(simulate().ask("wait by segment"))
 
 
+@pytest.mark.slow
 def test_text_and_document_choose_the_cheapest_option_that_meets_a_target():
     run = simulate(FERRY + GRID)
     for target in (30, 70, 88, 96):
@@ -162,11 +165,13 @@ def test_text_and_document_choose_the_cheapest_option_that_meets_a_target():
     assert decide(run.ask("service level at least 100%")).option is None
 
 
+@pytest.mark.slow
 def test_a_target_allows_fewer_staff_even_without_wages():
     run = simulate(FERRY.replace("count: 2, cost_per_hour: 20", "count: 6") + GRID)
     assert decide(run.ask("service level at least 88%")).option == "4 agents"
 
 
+@pytest.mark.slow
 def test_visits_without_a_queue_do_not_help_to_meet_a_target():
     changes = "arrivals.volume_factor: 2.5, needs.book.share: 0.9, needs.change.share: 0.1"
     run = simulate(FERRY + f"options: {{Today: {{}}, More web: {{set: {{{changes}}}}}}}")
@@ -174,6 +179,7 @@ def test_visits_without_a_queue_do_not_help_to_meet_a_target():
     assert read_verdict(run.ask("wait at most 0.2 min")).startswith("No eligible option meets")
 
 
+@pytest.mark.slow
 def test_unpriced_options_and_events_are_not_the_cheapest():
     options = "  Today: {}\n  Magic: {}\n  Luck: {compare_only: true}\n  Hire: {cost_per_year: 9000}\n"
     run = make_run(options, {name: {LEVEL: (0.1, 0.001)} for name in ("Magic", "Luck", "Hire")})
@@ -194,6 +200,7 @@ def test_a_figure_that_the_run_lacks_is_refused_before_the_usual_answer():
     assert format_answer(asked, in_full=True).splitlines()[2].startswith("This run cannot answer")
 
 
+@pytest.mark.slow
 def test_a_breakdown_opens_with_today_and_the_total_and_then_gives_the_change():
     run = simulate(FERRY + GRID).ask("satisfaction by need")
     needs, total = run.baseline.by("need"), run["Today"]["good_visits_fraction"]

@@ -95,6 +95,7 @@ def town():
         yield simulate(PERMIT, replications=2, market=market, set={"behaviour.churn.moved": 0.1})
 
 
+@pytest.mark.slow
 def test_satisfaction_by_wait_is_that_of_the_visits(desk):
     visits = desk.visits.filter(option="Today").with_columns(weight=1 / pl.len().over("replication"))
     served = visits.filter(outcome="served")
@@ -124,6 +125,7 @@ def test_longest_wait_of_one_segment_is_that_of_a_typical_replication(desk):
     assert read_values(desk, question, "high") == {"all": pytest.approx(expected.high)}
 
 
+@pytest.mark.slow
 def test_a_count_has_the_stored_interval_and_difference(desk):
     rows = desk.table("cases by path").filter(group="desk")
     stored = desk.summary.filter(scope="all", metric="visits_per_day")
@@ -152,6 +154,7 @@ def test_slow_cases_count_although_they_began_in_the_warm_up():
     assert [*read_values(run, BY_WAIT)][1:4] == ["under 3 days", "3-7 days", "7-14 days"]
 
 
+@pytest.mark.slow
 def test_calls_count_only_the_phone_and_wait_in_seconds():
     journey = {
         "journey": "Help",
@@ -169,6 +172,7 @@ def test_calls_count_only_the_phone_and_wait_in_seconds():
     assert [*read_values(run, BY_WAIT)][1:3] in (["no queue", "under 10 s"], ["no queue", "under 20 s"])
 
 
+@pytest.mark.slow
 def test_recorded_days_give_the_interval_between_days(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     counts = (10, 22, 16, 40, 25)
@@ -193,6 +197,7 @@ def test_what_a_run_lacks_is_known_without_a_replay(desk, monkeypatch):
     assert not any(can_answer(desk, each) for each in lacking)
 
 
+@pytest.mark.slow
 def test_a_saved_table_is_read_back_unless_it_covers_other_replications(desk, tmp_path, monkeypatch):
     (table,) = ask(desk, BY_WAIT)
     folder = desk.save(tmp_path / "run")

@@ -58,6 +58,7 @@ def assert_same(result, expected):
     assert result.document["options"] == expected.document["options"]
 
 
+@pytest.mark.slow
 def test_an_option_that_changes_nothing_differs_by_exactly_zero(folder):
     result = run(build_scenario(folder, "Today", "More", "Same"), jobs=1)
     same = result.differences.filter(pl.col("option") == "Same")
@@ -70,6 +71,7 @@ def test_an_option_that_changes_nothing_differs_by_exactly_zero(folder):
     assert more.difference.difference < 0
 
 
+@pytest.mark.slow
 def test_option_order_does_not_change_results(folder):
     usual = run(build_scenario(folder, "Today", "More", "Slower"), jobs=1)
     reordered = run(
@@ -83,6 +85,7 @@ def test_option_order_does_not_change_results(folder):
         assert by_name[option["name"]] == option
 
 
+@pytest.mark.slow
 def test_adding_an_option_does_not_change_the_others(folder):
     few = run(build_scenario(folder, "Today", "More"), jobs=1)
     more = run(build_scenario(folder, "Today", "Slower", "More"), jobs=1)
@@ -101,6 +104,7 @@ def test_option_can_have_different_staff_groups(folder):
     assert not [key for key in renamed.comparisons if key.scope == "staff"]
 
 
+@pytest.mark.slow
 def test_more_replications_extend_a_run(folder):
     small = build_scenario(folder, "Today", "More")
     stored = run(small, jobs=1, out=folder / "runs").folder
@@ -126,6 +130,7 @@ def test_a_finished_run_is_not_simulated_again(folder):
     assert set(reports) <= {(5, 5)}
 
 
+@pytest.mark.slow
 def test_saved_run_reopens_unchanged(folder):
     finished = run(build_scenario(folder, "Today", "More"), out=folder / "runs", steps=True)
     opened = open_run(finished.folder)
@@ -134,6 +139,7 @@ def test_saved_run_reopens_unchanged(folder):
         assert_frame_equal(getattr(opened, table), getattr(finished, table), check_exact=True)
 
 
+@pytest.mark.slow
 def test_reopened_run_has_its_stopping_reason(folder):
     head = "days: 1\nseed: 3\nreplications: {until: {wait_mean_min: 0.001}, at_most: 3}\n"
     finished = run(build_scenario(folder, "Today", "More", head=head), out=folder / "runs", steps=False)
@@ -164,6 +170,7 @@ def test_unfinished_run_resumes_only_on_request(folder):
     assert "--resume continues it" in run(small, jobs=1, out=folder / "runs").notes[0]
 
 
+@pytest.mark.slow
 def test_folder_of_another_run_is_rejected_with_the_difference(folder):
     kept_folder = run(build_scenario(folder, "Today"), jobs=1, out=folder / "runs").folder
     with pytest.raises(
@@ -201,6 +208,7 @@ def test_changed_package_versions_are_noted(folder):
     assert "numpy was 1.0" in note
 
 
+@pytest.mark.slow
 def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory):
     small = build_scenario(folder, "Today", "More")
     original = run(small, jobs=1, out=folder / "runs")
@@ -213,6 +221,7 @@ def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory
     assert run(again, jobs=1, out=elsewhere).folder == elsewhere
 
 
+@pytest.mark.slow
 def test_steps_and_visits(folder):
     result = run(build_scenario(folder, "Today", "More"), jobs=1)
     assert result.steps.columns[:4] == ["option", "replication", "day", "date"]
@@ -233,6 +242,7 @@ def test_journey_without_scenario_has_one_option(folder):
     assert result.scenario.name == "Small branch"
 
 
+@pytest.mark.slow
 def test_result_document_keys(folder):
     result = run(build_scenario(folder, "Today", "More"), jobs=1, out=folder / "runs")
     document = result.document
@@ -274,6 +284,7 @@ def test_result_document_has_the_currency():
     assert result.document["currency"] == "CNY"
 
 
+@pytest.mark.slow
 def test_document_comparisons_match_the_result_objects(folder):
     result = run(build_scenario(folder, "Today", "More", "Slower"), jobs=1)
     wait = result.options[1].versus_baseline["wait_mean_min"]
@@ -322,6 +333,7 @@ def test_unknown_engine_is_rejected(folder):
         run(build_scenario(folder, "Today"), engine="fast")
 
 
+@pytest.mark.slow
 def test_few_visits_per_replication_add_a_note_on_intervals():
     quiet = SMALL_MAP.replace("per_hour: 40", "per_hour: 10")
     few, enough = (
@@ -339,6 +351,7 @@ def nine_replications(folder):
     return build_scenario(folder, "Today", "More", head="days: 1\nreplications: 9\n")
 
 
+@pytest.mark.slow
 def test_time_limited_run_equals_run_with_as_many_replications(nine_replications):
     short = run(nine_replications, jobs=1, within_s=1e-6)
     assert (short.scenario.replications, short.asked) == (2, 9)
@@ -350,6 +363,7 @@ def test_time_limited_run_equals_run_with_as_many_replications(nine_replications
     assert (enough.scenario.replications, enough.asked) == (9, 9)
 
 
+@pytest.mark.slow
 def test_time_limited_run_is_finished_and_extendable(nine_replications, tmp_path):
     short = run(nine_replications, jobs=1, within_s=1e-6, out=tmp_path / "runs")
     again = run(nine_replications, jobs=1, within_s=1e-6, out=tmp_path / "runs")
@@ -380,6 +394,7 @@ def test_most_customers_of_a_closed_day_come_on_another(change):
     assert fewer / today == pytest.approx(1 - 0.2 / 7, abs=0.015)
 
 
+@pytest.mark.slow
 def test_saved_run_reports_displacement_by_its_own_results_version(tmp_path):
     options = "days: 7\nreplications: 2\noptions: {Today: {}, Closed: {set: {hours.wed: closed}}}\n"
     made = run(parse_scenario(small_scenario(options)), jobs=1, steps=False, out=tmp_path)

@@ -79,6 +79,7 @@ def compare(changes, option="{}", **more):
     return run
 
 
+@pytest.mark.slow
 def test_verdict_and_rows_follow_the_chain():
     run = simulate(LIBRARY, SECOND)
     chain = r'Choose "Plan": it gains .* NPV .* wait falls .* more customers stay'
@@ -93,6 +94,7 @@ def test_verdict_and_rows_follow_the_chain():
     assert "(cascade model) and retention rest on rules of thumb, not" in run.recommendation["footer"][1]
 
 
+@pytest.mark.slow
 def test_market_without_options_tells_of_customers_and_of_the_banks_own_figures():
     own = "months: 3, churn_per_year: 0.1, word_of_mouth: {model: well_mixed}"
     run = simulate(LIBRARY.replace("months: 3", own))
@@ -119,6 +121,7 @@ def test_every_surface_shows_the_same_verdict_and_rows(tmp_path):
     assert re.findall(r'id="(?:feelings|stories|retention)"', report) == ['id="retention"']
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_axes", [False, True])
 def test_chain_picture_quotes_the_answer(has_axes):
     run = simulate(LIBRARY, SECOND)
@@ -134,6 +137,7 @@ def test_chain_picture_quotes_the_answer(has_axes):
     assert sum(bool(re.fullmatch(r"[-+−\d,.]*\d%?\??", text)) for text in texts) == 15
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("once_without_long_horizon")
 def test_entered_customers_are_not_credited_to_experience_and_have_no_chain():
     run = simulate(LIBRARY, "{new_customers: 80}")
@@ -157,6 +161,7 @@ def test_tables_of_retention_and_hours():
     assert (waits.head, waits.rows[0][0], len(waits.rows)) == (("", "Today", "Plan"), "09:00", 16)
 
 
+@pytest.mark.slow
 def test_shared_queues_are_not_judged_by_the_success_of_one_need():
     run = simulate(
         SHOP, "{set: {staff.cashiers.serves: [till, intake], staff.fitters.serves: [intake, till]}}"
@@ -165,6 +170,7 @@ def test_shared_queues_are_not_judged_by_the_success_of_one_need():
     assert decide(run).metric == "served_fraction"
 
 
+@pytest.mark.slow
 def test_parcels_on_their_way_are_no_backlog():
     run = simulate(SHOP, "{set: {touchpoints.intake.next.no_deal.probability: 0.1}}")
     assert run["Plan"]["backlog_mean"] > 1.3 * run["Today"]["backlog_mean"]
@@ -172,6 +178,7 @@ def test_parcels_on_their_way_are_no_backlog():
     assert not re.search("backlog|files waiting", str(run) + " ".join(run.recommendation["reasons"]))
 
 
+@pytest.mark.slow
 def test_rate_over_more_cases_is_no_drawback():
     run = simulate(SHOP, "{set: {touchpoints.till.next: {intake: 10%, leave: 90%}, staff.fitters: 3}}")
     assert run["Plan"]["success_fraction"] < 0.7 * run["Today"]["success_fraction"]
@@ -179,12 +186,14 @@ def test_rate_over_more_cases_is_no_drawback():
     assert "success rate" not in read_table(run)
 
 
+@pytest.mark.slow
 def test_the_same_hours_on_one_day_are_not_more_staff_and_an_unfelt_delay_is_the_first_note():
     run = simulate(SHOP, "{set: {staff.mechanics.count: {mon: 10, tue-fri: 0}}}")
     assert [each.kind for each in decide(run).options["Plan"].changes] == ["complex_setting"]
     assert "acceptable_wait to touchpoints.intake.next.deal" in run.recommendation["main_notes"][0]
 
 
+@pytest.mark.slow
 def test_waits_say_when_they_include_visits_without_a_queue():
     run = simulate(
         SHOP, "{set: {needs.parts.start: shelf, touchpoints.shelf: {next: {till: 50%, leave: 50%}}}}"
@@ -213,6 +222,7 @@ def test_noise_is_no_upside():
     assert read_table(run)["3-year NPV, CNY"][1] == "+20,000?"
 
 
+@pytest.mark.slow
 def test_missing_margin_is_named():
     run = simulate(LIBRARY.replace("  margin_per_year: 400\n", ""), SECOND)
     assert "NPV: needs margin_per_year" in read_table(run)
@@ -229,6 +239,7 @@ def test_every_group_that_is_worse_off_is_named():
     assert all(f'"group {letter}"' in text for letter in "abcde")
 
 
+@pytest.mark.slow
 def test_todays_value_in_a_sweep_is_no_mistake():
     run = simulate(SHOP + "grid: {staff.fitters.count: [1, 2]}\n")
     assert "cannot affect" not in format_answer(run, in_full=True) + str(run) + " ".join(run.answers.values())

@@ -114,6 +114,7 @@ def test_answer_names_the_group_whose_roster_changes(compare):
     assert facts["utilisation"].after == approx(0.75 * facts["utilisation"].before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("option", "verdict", "freed_min", "value_per_min"),
     [
@@ -174,12 +175,14 @@ def test_changed_workloads_are_only_those_that_change(compare):
     assert changed == {("step", "check"), ("step", "file"), ("staff", "checkers"), ("staff", "clerks")}
 
 
+@pytest.mark.slow
 def test_every_sentence_on_staff_time_is_translated(compare):
     for option in ("Dear", "Partly", "No wage but cost", "Faulty", "More staff"):
         with use_language("zh"):
             assert all(not text.isascii() for text in explain_choice(compare(option)).sentences)
 
 
+@pytest.mark.slow
 def test_work_that_added_staff_take_over_at_a_shared_queue_is_not_freed():
     journey = {
         "journey": "Counter",
@@ -230,6 +233,7 @@ YEAR = {
 IMPATIENT = [{"to": "advice", "probability": 0.2, "after": "1 day", "patience": "1 day"}, DONE]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "settings"),
     [
@@ -246,6 +250,7 @@ def test_work_of_customers_who_give_up_or_leave_is_not_freed(changes, settings):
     assert decide(card.run).verdict is not Verdict.TRADE_OFF
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "faster", [{"touchpoints.counter.service_time.constant": "3 min"}, {"staff.tellers.time_factor": 0.5}]
 )

@@ -103,6 +103,7 @@ def test_holm_never_exceeds_one():
     assert adjust_holm(np.array([0.02])).tolist() == [0.02]
 
 
+@pytest.mark.slow
 def test_confidence_interval_has_nominal_coverage():
     """4,000 experiments are enough to distinguish 95% coverage from 93%."""
     generator = np.random.default_rng(5)
@@ -130,6 +131,7 @@ def test_estimate_contains(value, interval, within):
     assert Estimate(sum(interval) / 2, *interval, 10).contains(value) is within
 
 
+@pytest.mark.slow
 def test_ratio_interval_has_nominal_coverage():
     luck = np.random.default_rng(11)
     hits = 0

@@ -50,6 +50,7 @@ def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path, request)
         assert made.since or made.fit.customers + made.fit.days.outside + reported == log.rows.height
 
 
+@pytest.mark.slow
 def test_inferred_opening_hours_are_read_back_as_written():
     rng, monday = np.random.default_rng(1), date(2027, 3, 1)
     for _ in range(50):
@@ -62,6 +63,7 @@ def test_inferred_opening_hours_are_read_back_as_written():
         assert all(any(opens <= 30 * slot < closes for opens, closes in spans) for slot in set(slots))
 
 
+@pytest.mark.slow
 def test_breaks_lie_within_their_shifts():
     rng = np.random.default_rng(2)
     with_breaks = []
@@ -94,6 +96,7 @@ def test_a_working_day_outside_monday_to_friday_is_kept(country, days, weekday):
     assert weekday in {day.weekday() for day in log.tickets["date"]}
 
 
+@pytest.mark.slow
 def test_blank_needs_and_needs_named_like_the_programs_columns_are_fitted(tmp_path):
     rows = (
         tickets(2, 10, [(9, 3)]).select("arrived", "started", "ended", "left", "server").drop_nulls("server")

@@ -66,6 +66,7 @@ def test_an_overloaded_team_never_has_a_duration(explorer):
     assert final.judgement.verdict == decide(run).verdict
 
 
+@pytest.mark.slow
 def test_the_longest_delay_has_the_first_of_the_delay_sliders():
     explorer = Explorer("mortgage")
     delays = [slider for slider in explorer.sliders if slider.kind == "delay"]
@@ -112,6 +113,7 @@ def test_slider_and_sensitivity_scale_a_range_of_days_as_an_option_does(unit):
     assert list_delays(journey.patched(halved.patches)) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("value", [0, 100])
 def test_the_page_counts_outcome_values_as_income(tmp_path, value):
     text = CASES_MAP.replace("kind: success", f"kind: success, value: {value}")

@@ -87,6 +87,7 @@ def test_recorded_arrivals_from_csv(tmp_path: Path) -> None:
 LENGTHS = "at,who,why,long\n2027-01-05 09:30,vip,cash,0.25\n2027-01-05 09:40,vip,cash,\n2027-01-05 09:50,vip,cash,{}\n"
 
 
+@pytest.mark.slow
 def test_recorded_service_times_belong_to_touchpoint(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(LENGTHS.format(0.5), encoding="utf-8")
     journey = load(tmp_path, recorded_map({**LOG, "service": {"counter": "long"}}))

@@ -209,6 +209,7 @@ def test_appointments_can_be_the_only_arrivals(folder: Folder) -> None:
     assert folder.problem(data).found == "neither"
 
 
+@pytest.mark.slow
 def test_shares_are_required_unless_files_give_segment_and_need(folder: Folder) -> None:
     folder.write("booked.csv", "slot,who,what", "09:15,vip,loan")
     folder.write("log.csv", "at,who,what", "2027-01-04 09:15,vip,loan")

@@ -35,6 +35,7 @@ Approve|Analyst|Back office|20 days|Collect 90%, Refused 10%
 Collect|Agent|Branch||"""
 
 
+@pytest.mark.slow
 def test_a_wait_through_the_back_office_and_a_refusal_are_felt():
     text = render(CLAIM)
     assert text.count("acceptable_wait") == 1
@@ -47,6 +48,7 @@ def test_a_wait_through_the_back_office_and_a_refusal_are_felt():
     assert run["Fast"]["good_cases_fraction"] > run["Today"]["good_cases_fraction"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cell", "language", "days"), [("2 to 4 days", "en", {2, 3, 4}), ("1-4个工作日", "zh", {1, 2, 3, 4})]
 )

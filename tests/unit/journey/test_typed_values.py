@@ -56,6 +56,7 @@ options:
 """
 
 
+@pytest.mark.slow
 def test_typed_scenario_is_the_plain_one_and_keeps_its_names() -> None:
     typed, plain = (
         parse_scenario(re.sub(r"<(.*?)\|(.*?)>", side, BOTH_SPELLINGS)) for side in (r"\1", r"\2")
@@ -67,6 +68,7 @@ def test_typed_scenario_is_the_plain_one_and_keeps_its_names() -> None:
     assert journey.touchpoints["9am"].action == "9am-5pm"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "typed", "plain"),
     [

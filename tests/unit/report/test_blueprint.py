@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from tests.support.branch.days import BUSY, changed, make_journey
 from tests.support.pages.drawings import find_overlaps
 from tests.support.pages.slides import list_texts
@@ -71,6 +72,7 @@ def test_guessed_values_are_marked(tmp_path):
     assert {"5.0 min?", "2.0 min"} <= set(texts)
 
 
+@pytest.mark.slow
 def test_only_three_most_visited_moments_of_truth_are_starred():
     every = {f"touchpoints.{name}.moment_of_truth": True for name in BUSY["touchpoints"]}
     journey = make_journey(changed(BUSY, every))

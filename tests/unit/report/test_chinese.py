@@ -56,6 +56,7 @@ def finished():
     return replace(run(parse_scenario(SCENARIO, "窗口.yaml"), jobs=1), notes=(note,))
 
 
+@pytest.mark.slow
 def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
     drawn: list[str] = []
 
@@ -77,6 +78,7 @@ def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
     assert english_in(drawn) == []
 
 
+@pytest.mark.slow
 def test_chinese_workbook_contains_no_english(finished, tmp_path):
     book = CalamineWorkbook.from_path(str(write_workbook(finished, tmp_path / "窗口.xlsx")))
     # The Inputs sheet reproduces the scenario file, whose keys are English.

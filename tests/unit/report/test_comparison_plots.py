@@ -65,6 +65,7 @@ def test_variants_share_their_scale_and_one_legend(study, shape):
     assert ends[1] - ends[0] > 0.02 * silent.get_ylim()[1], "the labels are spread on the shared scale"
 
 
+@pytest.mark.slow
 def test_small_and_large_gains_have_one_unit_and_their_means():
     small, large = compare_gains(small=700, large=9e6).plot("npv").axes
     assert (small.get_xlabel(), small.get_xlim()) == (large.get_xlabel(), large.get_xlim())
@@ -81,6 +82,7 @@ def test_errors_are_those_of_a_run():
         comparison.plot("chain", option="Plot")
 
 
+@pytest.mark.slow
 def test_a_sweep_of_coinciding_variants_has_axes_values_and_every_mark_in_view():
     grid = "  Today: {}\ngrid: {staff.tellers.count: [4, 5]}\n"
     runs = {

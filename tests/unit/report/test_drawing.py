@@ -173,6 +173,7 @@ def test_line_of_visibility_separates_the_lanes():
     assert [panel.is_highlighted for panel in front] == [False, False, True]
 
 
+@pytest.mark.slow
 def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     journey = branch()
     done = run(journey, replications=3, jobs=1, steps=False)

@@ -27,6 +27,7 @@ def count_per_day(finished, option, outcome):
     return finished.visits.filter(option=option, case_outcome=outcome).height / (2 * 15)
 
 
+@pytest.mark.slow
 def test_visits_record_each_case_outcome_once(finished):
     visits = finished.visits
     assert set(visits["outcome"]) == {"served"}
@@ -40,6 +41,7 @@ def test_visits_record_each_case_outcome_once(finished):
             assert estimates["cases_per_day"].mean == pytest.approx(expected)
 
 
+@pytest.mark.slow
 def test_details_show_the_funnel_of_every_option(finished):
     funnel = format_run_tables(finished).partition("\nFunnel\n")[2]
     rows = {

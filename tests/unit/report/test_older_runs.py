@@ -51,6 +51,7 @@ def list_notes(run):
     return [" ".join(blueprint.notes), " ".join(build_slide(run).notes)]
 
 
+@pytest.mark.slow
 def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
     run = save_run(tmp_path, steps=False, versions_ago=1)
     assert [text.count(WARNING) for text in (*list_notes(run), report_html(run))] == [1, 1, 1]
@@ -91,6 +92,7 @@ def test_no_saved_figure_enters_the_spread_of_a_story(tmp_path):
     assert any(map(any, expected))
 
 
+@pytest.mark.slow
 def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     run = save_run(tmp_path, steps=True, versions_ago=1)
     (tmp_path / "new").mkdir()
@@ -106,6 +108,7 @@ def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     )
 
 
+@pytest.mark.slow
 def test_run_of_this_version_has_no_warning(tmp_path):
     assert WARNING not in " ".join(list_notes(save_run(tmp_path, steps=False, versions_ago=0)))
 
@@ -123,6 +126,7 @@ def test_older_run_with_steps_has_as_many_dissatisfied_as_its_table_by_outcome(t
     assert ledger["case_score"].equals(ledger["visit_score"])
 
 
+@pytest.mark.slow
 def test_a_saved_run_is_sampled_once_unless_the_cache_is_damaged(tmp_path, monkeypatch):
     folder = save_run(tmp_path, steps=False, versions_ago=0).folder
     monkeypatch.delenv("JOURNEYSIM_NO_REUSE")

@@ -43,6 +43,7 @@ def texts(picture) -> list[str]:
     return [" ".join(shape.lines) for shape in picture.shapes if isinstance(shape, TextBlock)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("count", "of_stage"), [(25, 25), (60, 2), (60, 20), (125, 9)])
 def test_rows_fit_the_screen_and_keep_touchpoint_order(count, of_stage):
     content = build_drawing_content(long_journey(count, of_stage), None)
@@ -127,6 +128,7 @@ def test_rows_print_unsplit_at_a_legible_size(tmp_path):
     assert all(page.mediabox.height / 72 <= 7.5 / 6 * 7.5 for page in pages)
 
 
+@pytest.mark.slow
 def test_title_shares_the_first_page_with_a_tall_row():
     journey = long_journey(20, 4)
     content = build_drawing_content(journey, run(journey, days=2, replications=2, jobs=1, progress=None))

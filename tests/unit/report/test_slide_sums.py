@@ -74,6 +74,7 @@ def test_the_table_names_the_worst_point_of_the_slide_and_not_the_lowest_score(b
     assert "The curve is lower at the queue for “Advice”, but far fewer are upset there." in content.notes
 
 
+@pytest.mark.slow
 def test_both_drawings_label_the_worst_point_with_the_score_of_the_curve(branch):
     content = build_slide(branch)
     score = format_score(content.columns[content.worst].curve.scores[0])
@@ -110,6 +111,7 @@ def test_a_wait_of_several_parts_has_one_share_of_dissatisfied_customers():
     assert animated.bands[0].cells[animated.worst].dissatisfied.value == share
 
 
+@pytest.mark.slow
 def test_a_named_delay_has_its_own_column_in_the_stage_where_it_begins():
     journey = make_card(name="posting the card")
     done = run(journey, days=20, replications=1, jobs=1)
@@ -128,6 +130,7 @@ def test_a_named_delay_has_its_own_column_in_the_stage_where_it_begins():
     assert any(text.startswith("Worst point: “Posting the card”") for text in list_texts(blueprint))
 
 
+@pytest.mark.slow
 def test_work_within_an_unnamed_wait_keeps_its_stage_and_states_its_own_time():
     content = build_slide(run(make_card(), days=20, replications=1, jobs=1))
     assert content.columns[1].stage == "Approval"

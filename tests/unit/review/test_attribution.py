@@ -45,6 +45,7 @@ def diagnosis(log: pl.DataFrame, month: ReviewMonth = APRIL, since: date = date.
     return result
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("other", "kind", "size"),
     [
@@ -88,6 +89,7 @@ def test_uneventful_month_has_no_cause():
         assert (result.find_main_impact(), result.find_main_impact(-1)) == (None, None), seed
 
 
+@pytest.mark.slow
 def test_improvement_is_detected_with_the_same_thresholds():
     result = diagnosis(changed(generate_tickets(people=4)))
     gain = result.find_main_impact(-1)
@@ -109,6 +111,7 @@ def test_reported_change_becomes_the_new_baseline():
     assert diagnosis(log, may, since=result.cause.since).find_main_impact() is None
 
 
+@pytest.mark.slow
 def test_service_level_uses_the_target_wait_of_the_bank():
     strict = ReviewMonth(APRIL.first, APRIL.last, target_min=3)
     log = changed(generate_tickets(people=2))

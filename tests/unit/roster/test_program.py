@@ -95,6 +95,7 @@ def test_lone_employee_closes_counter_for_break_unless_always_staffed() -> None:
     assert costs == [7.5 * 35, 8 * 35]
 
 
+@pytest.mark.slow
 def test_cost_ceiling_lowers_service_but_respects_the_rules() -> None:
     asked, needed = build_problem(ShiftRule((240,), 0)), {"till": 2, "desk": 1}
     known = build_curves(needed, list(asked.slots))
@@ -167,6 +168,7 @@ def remove_days(worker: NamedWorker, *days: str) -> NamedWorker:
     return replace(worker, shifts_on=left, most_days=min(worker.most_days, len(left)))
 
 
+@pytest.mark.slow
 def test_roster_respects_contracts_leave_and_staggered_breaks() -> None:
     people = build_workers(keys=3)
     people[0] = replace(remove_days(people[0], "2027-02-03"), hours=30)
@@ -271,6 +273,7 @@ def test_published_roster_changes_minimally() -> None:
         assert works["Farah"] == lunch
 
 
+@pytest.mark.slow
 def test_optimality_gap_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, needed = build_problem(LENGTHS, build_workers(), days=5), {"till": 2, "desk": 1}
     assert solve_problem(asked, needed).gap == 0

@@ -63,6 +63,7 @@ def test_shift_on_a_chinese_weekday_is_in_the_typical_week(own_days, headings, t
     assert list(find_typical_duties(load_journey(tmp_path / "map.yaml"), week)) == headings
 
 
+@pytest.mark.slow
 def test_workbook_has_a_roster_sheet(finished, tmp_path):
     book = load_workbook(str(write_workbook(finished[0], tmp_path / "run.xlsx")))
     rows = book.get_sheet_by_name("Roster", load_merged_cells=False).to_python()
@@ -95,6 +96,7 @@ def test_exported_roster_round_trips_through_a_map(finished):
         }.items() <= written.items()
 
 
+@pytest.mark.slow
 def test_named_employees_have_their_own_rows(tmp_path):
     shift = "{people: 2, on: mon-fri, hours: 09:00-17:00, break: 1 h, between: 12:00-14:00}"
     names = MAP.replace(shift, shift.replace("2", "[Anna, Ben]", 1))

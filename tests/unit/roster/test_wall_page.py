@@ -115,6 +115,7 @@ def test_page_highlights_changes_after_sickness(path):
     assert len(re.findall(r'<td class="\w* new">', page.read_text())) == 1
 
 
+@pytest.mark.slow
 def test_roster_workbook_round_trips_through_a_map(path):
     journey = load_journey(path)
     book = write_weekly_roster(journey, MONDAY, path.with_name("week.xlsx"))

@@ -35,12 +35,14 @@ def test_invalid_address_is_rejected_immediately(scenario, address, tmp_path) ->
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.slow
 def test_missing_dependency_gives_an_install_hint(scenario, monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
     with pytest.raises(InputError, match=r"pip install 'journeysim\[cluster\]'"):
         journeysim.run(scenario, cluster="tcp://127.0.0.1:8786")
 
 
+@pytest.mark.slow
 def test_tls_address_requires_certificates(scenario) -> None:
     with pytest.raises(InputError, match=r"certificates, but none are configured.*distributed\.comm\.tls"):
         journeysim.run(scenario, cluster="tls://127.0.0.1:8786")

@@ -24,6 +24,7 @@ def announce(monkeypatch, day):
     )
 
 
+@pytest.mark.slow
 def test_changed_calendar_starts_a_new_run_and_keeps_the_old_one(tmp_path, monkeypatch):
     old = journeysim.run(load(country="CN"), out=tmp_path, jobs=1)
     announce(monkeypatch, date(2027, 2, 2))

@@ -52,6 +52,7 @@ def test_default_rules_change_nothing(scenario) -> None:
     assert with_rules.steps.equals(journeysim.run(scenario, replications=2, jobs=1).steps)
 
 
+@pytest.mark.slow
 def test_saved_run_stores_its_rules_and_is_identified_by_them(scenario, tmp_path) -> None:
     first = journeysim.run(scenario, replications=1, jobs=1, rules=Patient(2.0), out=tmp_path)
     assert "class Patient" in (first.folder / "files" / "own_rules.py").read_text()

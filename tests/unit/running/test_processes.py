@@ -185,6 +185,7 @@ def test_forked_workers_never_call_polars(monkeypatch):
         assert simulate(scenario, Execution(jobs=2), RunData).metrics["replication"].n_unique() == 2
 
 
+@pytest.mark.slow
 def test_all_stages_of_a_search_share_their_processes(monkeypatch):
     started = []
 

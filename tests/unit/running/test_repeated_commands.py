@@ -33,6 +33,7 @@ def read_settings(folder, key):
     return {json.loads(path.read_bytes())[key] for path in folder.rglob("run.json")}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("key", "value"), [("engine", "simpy"), ("steps", True)])
 def test_other_settings_get_a_folder_of_their_own(simulate, key, value):
     first = simulate()
@@ -43,6 +44,7 @@ def test_other_settings_get_a_folder_of_their_own(simulate, key, value):
     assert (simulate(), simulate(**{key: value})) == (first, second)
 
 
+@pytest.mark.slow
 def test_unfinished_run_is_kept_until_it_is_resumed(simulate):
     first = simulate()
     (first / "result.json").unlink()
@@ -52,6 +54,7 @@ def test_unfinished_run_is_kept_until_it_is_resumed(simulate):
     assert simulate(resume=True) == first
 
 
+@pytest.mark.slow
 def test_folder_in_use_is_passed_over(simulate):
     with RunFolder(first := simulate()).held():
         assert simulate() != first

@@ -1,9 +1,12 @@
 """A market does not accumulate the compiled durations of its finished replications."""
 
+import pytest
+
 import journeysim
 from journeysim.branch.sampling.draws import _compile_durations
 
 
+@pytest.mark.slow
 def test_more_replications_leave_no_more_tables_of_durations():
     def count_tables(replications):
         _compile_durations.cache_clear()

@@ -139,6 +139,7 @@ def test_each_variant_reuses_its_own_results(simulated, tmp_path):
         assert reused.runs[name].metrics.equals(scratch.metrics)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("replications", "settings"),
     [(4, {"within_s": 1e-6}), ({"until": {"wait_mean_min": 99}, "at_most": 24}, {})],
@@ -302,6 +303,7 @@ def test_the_oldest_entries_make_room(cache, tmp_path, monkeypatch):
     assert (tmp_path / "cache" / "mine.npy").exists()
 
 
+@pytest.mark.slow
 def test_a_run_evicts_once_after_its_last_entry(tmp_path, monkeypatch):
     entries = []
     monkeypatch.setattr(
@@ -328,6 +330,7 @@ def test_a_replication_of_the_main_example_takes_little_room(tmp_path):
     assert 0 < sum(path.stat().st_size for path in tmp_path.glob("cache/*")) < 70e6 / 16
 
 
+@pytest.mark.slow
 def test_replayed_talk_restores_every_opinion(monkeypatch):
     snapshots, stored = [], []
     take = SharedMonth.get_baseline_reputation

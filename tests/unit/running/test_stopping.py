@@ -79,6 +79,7 @@ def test_run_stops_at_the_first_check_that_meets_the_target(factor, stops):
     assert precision.half_width == estimate_mean(more[:stops]).half_width <= 0.5
 
 
+@pytest.mark.slow
 def test_completion_order_does_not_affect_stopping():
     values = np.random.default_rng(5).normal(10, 1, 200)
     rule = StopRule({WAIT: 0.3}, 200)
@@ -160,6 +161,7 @@ def stopped():
     return run(make_scenario(), jobs=1, steps=False)
 
 
+@pytest.mark.slow
 def test_run_stops_when_the_target_precision_is_reached(stopped):
     count = stopped.stop.replications
     assert 20 < count < 90
@@ -188,6 +190,7 @@ class Killed(Exception):
     pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("after", [3, 47])
 def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
     def progress(done, total):
@@ -233,6 +236,7 @@ def test_finished_run_is_reused_for_tighter_and_looser_targets(tmp_path, stopped
     assert (number.options[0].replications, number.stop) == (90, None)
 
 
+@pytest.mark.slow
 def test_time_limit_can_stop_the_run_first(tmp_path):
     for out in (None, tmp_path):
         short = run(make_scenario(), jobs=1, steps=False, within_s=1e-6, out=out)
@@ -244,6 +248,7 @@ def test_time_limit_can_stop_the_run_first(tmp_path):
     assert enough.stop == finished.stop
 
 
+@pytest.mark.slow
 def test_run_stops_at_the_replication_limit(tmp_path):
     finished = run(make_scenario(half=0.001, ceiling=25), jobs=1, steps=False)
     assert (finished.stop.replications, finished.stop.reason) == (25, "ceiling")

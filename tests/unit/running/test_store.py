@@ -237,6 +237,7 @@ def kept(tmp_path):
     return again().folder, again
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["metrics", "steps"])
 def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     folder, again = kept
@@ -388,6 +389,7 @@ def test_run_killed_at_any_write_resumes_with_identical_results(two_options, tmp
     assert number > 12
 
 
+@pytest.mark.slow
 def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, monkeypatch):
     write_atomically = files.write_atomically
 

@@ -63,6 +63,7 @@ def test_workers_give_the_same_results(result):
     assert parallel.records.equals(result.records)
 
 
+@pytest.mark.slow
 def test_options_with_other_processes_are_not_called_identical():
     closures = [lambda env, branch, at=(minutes,): manager(env, branch, *at) for minutes in (10, 20)]
     processes = {"Today": closures[:1], "Same": closures[:1], "Other": closures[1:]}
@@ -73,6 +74,7 @@ def test_options_with_other_processes_are_not_called_identical():
     assert "option Same" in message
 
 
+@pytest.mark.slow
 def test_a_saved_run_opens_with_its_records_rosters_and_process_names(result, tmp_path):
     folder = run(**BY_OPTION, out=tmp_path, replications=1).folder
     assert run(**BY_OPTION, out=tmp_path).folder == folder  # extended
@@ -86,6 +88,7 @@ def test_a_saved_run_opens_with_its_records_rosters_and_process_names(result, tm
     assert "def manager(" in (folder / "files" / "own_rules.py").read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_the_run_id_covers_everything_that_a_process_uses(tmp_path, monkeypatch):
     def save(*processes, **arguments):
         return run(days=1, replications=1, out=tmp_path, processes=processes, **arguments).folder
@@ -103,12 +106,14 @@ class Quick(OwnRules):
         return 1.0
 
 
+@pytest.mark.slow
 def test_processes_combine_with_custom_rules():
     rules = Quick()
     assert run(rules=rules, processes=[monitor]).steps.equals(run(rules=rules).steps)
     assert vars(rules) == {}
 
 
+@pytest.mark.slow
 def test_the_utilisation_figure_counts_added_staff():
     def help_all_day(env, branch):
         branch.add_staff("tellers", 2)

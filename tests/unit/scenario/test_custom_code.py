@@ -89,6 +89,7 @@ USES = {  # the definitions, an expression that gives 2, and a change after whic
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("setup", "minutes", "change"), USES.values(), ids=USES)
 @pytest.mark.usefixtures("own_module")
 def test_whatever_a_rule_uses_is_identified_and_copied(setup, minutes, change):
@@ -102,6 +103,7 @@ def test_whatever_a_rule_uses_is_identified_and_copied(setup, minutes, change):
     assert [each.service_min(None, None) for each in (pickle.loads(before), after, rules)] == [2, 4, 4]
 
 
+@pytest.mark.slow
 def test_a_run_is_replayed_and_saved_with_the_values_that_it_had(tmp_path):
     (tmp_path / "notes.txt").touch()
     variables = define("M = 2", "M")
@@ -113,6 +115,7 @@ def test_a_run_is_replayed_and_saved_with_the_values_that_it_had(tmp_path):
     assert get_minutes(run(variables["Rule"](), out=tmp_path)) == 4
 
 
+@pytest.mark.slow
 def test_state_reaches_neither_the_user_nor_the_next_run():
     variables = define("CALLS = []", "CALLS.append(1) or len(CALLS)")
     rules = variables["Rule"]()
@@ -134,6 +137,7 @@ def test_shared_workers_see_changes_and_return_the_users_exception(own_module):
     assert variables["Alarm"].get is method
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("setup", "minutes"),
     [
@@ -152,6 +156,7 @@ def test_what_cannot_be_identified_runs_without_reuse(setup, minutes, tmp_path):
     assert get_minutes(first) == get_minutes(second) == 2
 
 
+@pytest.mark.slow
 def test_variants_of_what_cannot_be_identified_open_again(tmp_path):
     rules = define("LOCK = threading.Lock()", "LOCK and 2")["Rule"]()
     saved = run({"own": rules}, variants={"usual": {}, "own": {}}, out=tmp_path)
@@ -203,6 +208,7 @@ def test_a_loop_gives_new_results_which_the_next_start_finds(arguments, tmp_path
     assert [each.count("def spread(") for each in sources].count(1) == 2
 
 
+@pytest.mark.slow
 def test_a_run_saved_by_1_0_0_opens_and_replays(tmp_path):
     code = runpy.run_path(str(KEPT / "program.py"))
     folder = shutil.copytree(next(KEPT.glob("custom-*")), tmp_path / "run")

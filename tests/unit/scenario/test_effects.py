@@ -159,6 +159,7 @@ def test_inert_keys_change_no_metric_without_market():
     assert_inert(ALWAYS_INERT | change_every_market_key(), days=3)
 
 
+@pytest.mark.slow
 def test_inert_keys_change_no_metric_with_market():
     assert_inert(ALWAYS_INERT, market=MARKET)
 
@@ -168,6 +169,7 @@ def test_keys_with_unmet_requirements_change_no_metric():
     assert_inert(INERT_WITH_MARKET, market=MARKET | {"word_of_mouth": {"model": "none"}})
 
 
+@pytest.mark.slow
 def test_relay_changes_no_metric_under_threshold_model():
     assert_inert(
         {"behaviour.word_of_mouth.relay": 0.7}, market=MARKET | {"word_of_mouth": {"model": "threshold"}}
@@ -274,6 +276,7 @@ def test_ineffective_option_with_period_warns_once(tmp_path, start, count, words
     assert find_option_effect(scenario.options[2], scenario.baseline_option).is_inert
 
 
+@pytest.mark.slow
 def test_grid_warns_once_for_inert_key_and_not_for_current_value():
     grid = {"staff.greeters.count": [1, 2], "behaviour.churn.annual_rate": [0.05, 0.08]}
     (warning,) = what_if(SMALL_MAP, {"Today": {}}, grid=grid, market=MARKET).warnings

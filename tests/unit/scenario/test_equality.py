@@ -27,6 +27,7 @@ def list_copies(original):
     return [copy.copy(original), copy.deepcopy(original), pickle.loads(pickle.dumps(original))]
 
 
+@pytest.mark.slow
 def test_maps_are_equal_if_their_settings_are():
     one, other = (journeysim.load_scenario("win-back").baseline_option.journey for _ in range(2))
     assert one is not other
@@ -42,6 +43,7 @@ def test_maps_compare_the_content_of_their_logs(tmp_path):
     assert one != load_replayed(tmp_path, last="10:01")
 
 
+@pytest.mark.slow
 def test_scenarios_are_equal_if_their_settings_and_networks_are():
     def load(graph):
         return journeysim.what_if("city-branch", market={"customers": 600, "network": graph})

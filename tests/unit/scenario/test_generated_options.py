@@ -43,6 +43,7 @@ def test_sliders_have_no_side_effects(end):
     assert not load(changes).unasked_changes
 
 
+@pytest.mark.slow
 def test_searches_have_no_side_effects():
     today = load().baseline_option
     ranges = map(build_default_range, list_map_parameters(today))
@@ -62,6 +63,7 @@ def test_confirmed_replacement_combines_with_an_extra_shift():
     assert [*both.journey.staff["nurses"].shifts] == ["extra"]
 
 
+@pytest.mark.slow
 def test_slider_that_overrides_a_replacement_keeps_the_shifts():
     baseline = load_baseline(load(NO_SHIFTS), None, None).with_option("Option 1")
     assert baseline.build_scenario({"staff.nurses.count": "+1"}).options[1].journey.staff["nurses"].shifts
@@ -78,11 +80,13 @@ def test_rate_for_one_day_keeps_the_timetable_of_the_others():
     assert not load({"hours.sat": "09:00-12:00", "arrivals.per_hour.sat": 3}).unasked_changes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["bad-story", "six-calls"])
 def test_lessons_name_what_they_replace(name):
     assert not load_lesson(ROOT / "lessons" / f"{name}.yaml").day.unasked_changes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["bad-month", "lunch-hour", "vip-window"])
 def test_scenarios_name_what_they_replace(name):
     assert not journeysim.load_scenario(name).unasked_changes

@@ -56,6 +56,7 @@ def list_rates(journey):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arrivals", [RATES, "{per_hour: 12, day_factor: {mon: 1.2}}", "{per_day: 48}"])
 @pytest.mark.parametrize(
     ("today", "option"),
@@ -123,6 +124,7 @@ def test_sign_in_a_list_is_reported_only_where_it_replaces_a_value():
     assert not load("touchpoints.counter.next: [{to: advice, after: +2 days}]").warnings
 
 
+@pytest.mark.slow
 def test_negative_value_in_place_of_an_income():
     assert follow("outcomes.sold.value: -100", "income of 900").journey.outcomes["sold"].value == 800
     cost = load(load("outcomes.sold.value: -100").warnings[0].hint.split("use ")[1])

@@ -95,6 +95,7 @@ def test_a_scenario_shows_its_own_labels_and_those_of_its_map(tmp_path):
     assert scenario.warnings == ()
 
 
+@pytest.mark.slow
 def test_labels_added_later_reuse_the_saved_run_and_are_saved_with_it(tmp_path):
     plain = journeysim.run(load(tmp_path, SCENARIO, MAP), out=tmp_path / "runs", jobs=1)
     written = {file: file.stat().st_mtime_ns for file in plain.folder.rglob("*.parquet")}

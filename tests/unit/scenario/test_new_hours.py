@@ -88,6 +88,7 @@ def test_no_warning_without_new_hours(option: Any):
     assert not list_warnings(option)
 
 
+@pytest.mark.slow
 def test_warning_names_branch_with_new_hours():
     market = "market: {branches: {Old town: {customers: 900}, Station: {customers: 900}}}\n"
     options = (

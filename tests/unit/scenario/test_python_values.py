@@ -89,6 +89,7 @@ def test_timedelta_is_accepted_and_scipy_distribution_gets_hint():
         journey.patched({path: stats.gamma(2)})
 
 
+@pytest.mark.slow
 def test_dict_and_string_changes_give_same_scenario(tmp_path):
     file = tmp_path / "small.yaml"
     file.write_text(to_yaml(SCENARIO))
@@ -131,12 +132,14 @@ def test_invalid_changes_are_rejected(changes, message):
         load_scenario(SCENARIO, changes=changes)
 
 
+@pytest.mark.slow
 def test_run_accepts_grid_for_map_and_scenario():
     grid = {COUNT: range(2, 4)}
     assert list(simulate(BRANCH, grid=grid, days=1, replications=1)) == ["Today", "2 tellers", "3 tellers"]
     assert list(simulate(SCENARIO, grid=grid)) == ["Today", "More", "2 tellers", "3 tellers"]
 
 
+@pytest.mark.slow
 def test_days_argument_overrides_scenario(tmp_path):
     file = tmp_path / "small.yaml"
     file.write_text(to_yaml(SCENARIO))

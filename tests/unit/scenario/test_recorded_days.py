@@ -201,6 +201,7 @@ def test_option_reassigns_needs_of_recorded_customers(of_two_needs, cash, coins)
     assert compute_need_shares(same.journey) == compute_need_shares(machine.journey)
 
 
+@pytest.mark.slow
 def test_shares_not_summing_to_one_are_rejected(of_two_needs):
     with pytest.raises(InputError, match=r"found 0\.9, hint: the total is 0\.1 too low"):
         load_scenario(of_two_needs.parent / "s.yaml")
@@ -259,6 +260,7 @@ def test_absence_is_not_subtracted_twice(path):
     assert [max(day) for day in on_duty(load_journey(path))] == [2, 3]
 
 
+@pytest.mark.slow
 def test_options_share_days_and_answer_states_which(path):
     longer = "scenario: S\njourney: map.yaml\nreplications: 2\noptions: {Today: {}, B: {set: {CHANGE}}}\n"
     for change, expected in (
@@ -288,6 +290,7 @@ def simulate_arrivals(path, scale, replication=0, **hours):
     return dict(result.steps.select("visit_id", "joined_min").iter_rows())
 
 
+@pytest.mark.slow
 def test_scaling_up_keeps_recorded_customers_and_adds_others(path):
     came, more, most = (simulate_arrivals(path, scale) for scale in (1, 1.1, 2.5))
     assert (len(came), len(more), len(most)) == (300, 330, 750)
@@ -306,6 +309,7 @@ def test_recorded_arrivals_during_new_break_are_dropped(path, scale):
     assert not any(600 <= minute < 660 for minute in minutes)
 
 
+@pytest.mark.slow
 def test_sensitivity_varies_recorded_roster_by_one(path):
     scenario = load_scenario(path)
     ranges = select_ranges(scenario, "wait_mean_min", ["staff.tellers.count=-1..+1"])

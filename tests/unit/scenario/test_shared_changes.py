@@ -40,6 +40,7 @@ def load_maps(journey, options=OPTIONS, **keys):
     return {option.name: option.journey.model_dump() for option in scenario.options}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "value"), SHARED)
 def test_a_shared_change_equals_an_edit_of_the_map(path, value):
     changed = load_maps(MAP, set={path: value})

@@ -65,6 +65,7 @@ def patiences(plan):
     return [each.patience.mean_min() for each in plan.segments.values()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "typed", "read", "meant"),
     [
@@ -216,6 +217,7 @@ def test_daily_arrivals_start_from_those_of_the_new_hours(arrivals, daily, meant
         assert rates(plan) + rates(plan, SATURDAY) == pytest.approx(meant)
 
 
+@pytest.mark.slow
 def test_relative_change_builds_on_a_shared_value_and_both_are_saved(tmp_path):
     shared = f"set: {{{COUNT}: 8}}\n"
     (tmp_path / "base.yaml").write_text(FILE + shared)

@@ -72,6 +72,7 @@ def test_a_plain_zero_among_changes_draws_a_warning(load, grid, warns):
     assert any("to zero" in each.problem for each in load(f"grid: {{{grid}}}").warnings) == warns
 
 
+@pytest.mark.slow
 def test_an_older_run_opens_with_what_it_simulated():
     (folder,) = (Path(__file__).parents[2] / "kept/3/runs").glob("new-year-in-china-*")
     scenario = journeysim.open_run(folder).scenario

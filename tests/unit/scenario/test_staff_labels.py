@@ -60,6 +60,7 @@ def test_a_users_name_stays_and_is_no_other_options_label(name: str) -> None:
     assert resolve_option_name(scenario, name) == name
 
 
+@pytest.mark.slow
 def test_a_label_is_accepted_for_the_name() -> None:
     scenario, name, label = build_sweep("counter"), "3 counter", "3 counter staff"
     run = journeysim.run(scenario, jobs=1, progress=None)

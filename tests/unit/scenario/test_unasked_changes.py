@@ -54,6 +54,7 @@ def load(changes, remove=(), **settings):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed", "effect", "line"),
     [
@@ -118,6 +119,7 @@ def test_deliberate_or_harmless_replacement_is_silent(typed):
     assert not load(read(typed)).unasked_changes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("taken", "effects"), [(1, ["changes the bookings from 16 to 32 a day"]), (0.5, [])])
 def test_slots_that_follow_the_staff_are_a_side_effect_if_they_fill(taken, effects):
     common = {"arrivals.appointments": {"every": "30 min", "taken": taken}}
@@ -126,6 +128,7 @@ def test_slots_that_follow_the_staff_are_a_side_effect_if_they_fill(taken, effec
     assert not load(more | {"arrivals.appointments.every": "30 min"}, set=common).unasked_changes
 
 
+@pytest.mark.slow
 def test_timetable_that_replaces_counts_by_day_is_given_to_the_usual_days():
     by_day, timetable = {"staff.kiosks.count": {"mon-thu": 2, "fri": 1}}, {"09:00": 2, "12:00": 3}
     (found,) = load({"staff.kiosks.count": timetable}, set=by_day).unasked_changes
@@ -140,6 +143,7 @@ def test_map_without_short_forms_names_the_default_spread():
     assert found.effect.endswith("with the default (gamma, cv 0.5)")
 
 
+@pytest.mark.slow
 def test_grids_variants_branches_and_arguments_are_covered(tmp_path):
     path = "touchpoints.counter.service_time"
     grid = journeysim.what_if(read(MAP), grid={path: ["2 min", "4 min"]})
@@ -161,6 +165,7 @@ def test_grids_variants_branches_and_arguments_are_covered(tmp_path):
     assert "! Side effect: a change to the whole run" in done.stdout
 
 
+@pytest.mark.slow
 def test_answer_leads_with_the_side_effect_of_the_option_that_it_recommends():
     step = {"served_by": "tellers", "service_time": {"lognormal": {"mean": "5 min", "cv": 2}}}
     journey = {"journey": "Desk", "arrivals": "9 per hour", "touchpoints": {"desk": step}}

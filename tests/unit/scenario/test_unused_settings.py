@@ -74,6 +74,7 @@ def list_warned(scenario):
     return [each.path for each in scenario.warnings if any(text in each.problem for text in texts)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rest", "path", "value", "remedy"), CASES, ids=[case[1] for case in CASES])
 def test_an_unused_setting_is_reported_once_unless_an_option_uses_it(rest, path, value, remedy):
     plain = load_journey(MAP).patched(rest)

@@ -87,6 +87,7 @@ def test_conclusion_is_no_more_certain_than_evidence(first, second, verdict, wor
         assert "方案" in (chinese := phrase_findings([finding], terms)[0]) or "推荐" in chinese
 
 
+@pytest.mark.slow
 def test_variant_overrides_scenario_and_option_overrides_variant(tmp_path):
     text = SCENARIO + "set: {arrivals.volume_factor: +50%}\nremove: [touchpoints.counter.wrap_up]\n"
     text += """\
@@ -129,6 +130,7 @@ def test_saved_scenario_restores_variant_run_ids_and_files(tmp_path):
     assert journeysim.open_run(saved.folder).document == saved.document
 
 
+@pytest.mark.slow
 def test_python_scenario_accepts_edge_list_as_variant():
     ties = pl.DataFrame({"from": range(343), "to": [(person + 1) % 343 for person in range(343)]})
     scenario = journeysim.what_if("city-branch", {"Today": {}}, market={"customers": 120}, seed=5)

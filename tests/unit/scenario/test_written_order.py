@@ -74,6 +74,7 @@ def plain():
     return list_totals(simulate(SHOP))
 
 
+@pytest.mark.slow
 def test_options_in_another_order_equal_the_baseline(plain):
     options = {"Today": {}} | {path: reverse(path) for path in (*SELECTING, *OTHERS)}
     result = simulate(SHOP, options)
@@ -82,6 +83,7 @@ def test_options_in_another_order_equal_the_baseline(plain):
         assert find_option_effect(option, result.scenario.baseline_option).is_inert
 
 
+@pytest.mark.slow
 def test_a_baseline_keeps_its_own_order(plain):
     result = simulate(SHOP, {"Plain": {}, "Today": reverse("needs")}, baseline="Today")
     alone = list_totals(simulate(changed(SHOP, reverse("needs"))))
@@ -95,6 +97,7 @@ def test_a_new_need_keeps_its_place():
     assert [*scenario.options[1].journey.needs] == ["cash", "card", "loan"]
 
 
+@pytest.mark.slow
 def test_options_in_a_market_follow_the_baseline_too():
     paths = "needs", "market.rivals", "market.events", "market.programmes"
     options = {"Today": {}} | {path: reverse(path, SHOP | {"market": MARKET}) for path in paths}

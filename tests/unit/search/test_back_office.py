@@ -40,6 +40,7 @@ def test_budget_needs_a_market_to_value_files():
         spend(scenario_from_journey(make_claims()), 50_000)
 
 
+@pytest.mark.slow
 def test_every_candidate_is_valid_and_one_hires_for_the_back_office():
     scenario = what_if(make_claims(), {"Today": {}}, market={"customers": 1000})
     improvements, _ = price_improvements(scenario, "claims")
@@ -49,6 +50,7 @@ def test_every_candidate_is_valid_and_one_hires_for_the_back_office():
     assert hire.entry == {"set": {"staff.investigators.count": 2}}
 
 
+@pytest.mark.slow
 def test_run_of_a_map_suggests_help_with_the_backlog():
     first = run(what_if(make_claims(), {"Today": {}}, days=5), replications=2, jobs=1, progress=None)
     _, hired = run_suggested_options(first, ONE_JOB).options
@@ -62,6 +64,7 @@ def test_best_ranks_by_the_promise():
     assert select(scenario, usual_metric(scenario), SelectionRule(0.1), execution=ONE_JOB).best == "Hire"
 
 
+@pytest.mark.slow
 def test_budget_search_simulates_no_break_even_for_its_candidates(monkeypatch):
     def count_simulated(scenario, _execution):
         raise StopIteration(len(build_market_task(scenario)._with_controls[0]))

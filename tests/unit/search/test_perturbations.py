@@ -65,6 +65,7 @@ def test_attentiveness_improves_only_for_customer_facing_staff_below_one(change,
     )
 
 
+@pytest.mark.slow
 def test_perturbed_margin_is_not_a_price_change():
     """An option that raises prices must keep its own rise, whatever the margin."""
     scenario = load_scenario(Path(__file__).parents[3] / "scenarios/lunch-hour.yaml")
@@ -137,6 +138,7 @@ def list_map_contents(scenario):
     return {name: [branch.journey.model_dump() for branch in branches] for name, branches in ours.items()}
 
 
+@pytest.mark.slow
 def test_improvements_preserve_baseline_changes(tmp_path):
     changed = (
         "Today: {set: {staff.tellers.count: 2, queues.line.waiting_conditions: [fair]}, "
@@ -151,6 +153,7 @@ def test_improvements_preserve_baseline_changes(tmp_path):
     assert lines["better waiting in line"] == ("fair", "seated")
 
 
+@pytest.mark.slow
 def test_contrasts_of_dropped_options_are_dropped(tmp_path):
     pair = "[One more teller, Today]"
     assert not write_and_reload(

@@ -40,6 +40,7 @@ def test_unescaped_files_still_match_the_names_in_their_map(tmp_path):
     assert rows.problems == []
 
 
+@pytest.mark.slow
 def test_no_other_module_writes_csv():
     writers = [
         path.name

@@ -62,6 +62,7 @@ def test_am_pm_markers_are_inferred_from_row_order(written: str) -> None:
     assert convert_to_24_hour(rows(*texts)).to_list() == [f"{at:%d/%m/%Y %H:%M}" for at in moments]
 
 
+@pytest.mark.slow
 def test_log_with_unknown_am_pm_markers_is_read(tmp_path: Path) -> None:
     def said(at: datetime) -> str:
         at += timedelta(hours=2)
@@ -96,6 +97,7 @@ def test_month_names_and_abbreviations_are_parsed() -> None:
     assert not any(parse_loose_date(f"{word} 2026") or parse_weekday(word) for word in heads)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("form", "first", "days", "order"),
     [

@@ -45,6 +45,7 @@ def test_customer_tables_get_their_dates_and_keep_other_numbers(write):
     assert sheet[1][1] == 45_000
 
 
+@pytest.mark.slow
 def test_logs_get_their_times(write):
     arrivals = [MONDAY + timedelta(hours=9, minutes=7 * number) for number in range(30)]
     rows = [[each, each + timedelta(minutes=1), each + timedelta(minutes=5)] for each in arrivals]

@@ -104,6 +104,7 @@ def test_timestamp_log_is_neither_a_count_table_nor_a_roster(form):
     assert not is_timestamp_log([texts, *[[3.0] * 40] * 20])
 
 
+@pytest.mark.slow
 def test_branches_report_the_skipped_columns_of_a_wide_export(tmp_path):
     rows = [["branch", "arrived", *(f"x{number}" for number in range(205))]]
     rows += [[name, str(MOMENTS[0]), *"1" * 205] for name in ("Ashton", "Ashton", "Kelby")]

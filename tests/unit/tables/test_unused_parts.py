@@ -53,6 +53,7 @@ def test_the_times_of_steps_are_found_under_other_headings(tmp_path, head, cells
     assert steps["service_s"].to_list() == [60 * minutes] * 6
 
 
+@pytest.mark.slow
 def test_unclear_times_are_refused_with_flags_that_work(tmp_path):
     path = write_steps(tmp_path, "Von,Bis", f"{START},{END}")
     with pytest.raises(

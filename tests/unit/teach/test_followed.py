@@ -97,6 +97,7 @@ def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
     assert len(candidates) > 1
 
 
+@pytest.mark.slow
 def test_good_visit_is_on_the_side_with_fewer_losses() -> None:
     lesson = load_lesson(ROOT / "lessons/machine-or-teller.yaml")
     days = simulate_days(lesson)
@@ -105,6 +106,7 @@ def test_good_visit_is_on_the_side_with_fewer_losses() -> None:
     assert get_piles(found, days) == ("gave_up", "fine")
 
 
+@pytest.mark.slow
 def test_followed_customer_tells_a_story_in_the_story_lesson() -> None:
     lesson = load_lesson(ROOT / "lessons/bad-story.yaml")
     days = simulate_days(lesson)
@@ -115,6 +117,7 @@ def test_followed_customer_tells_a_story_in_the_story_lesson() -> None:
     assert get_piles(found, days)[0] == "fine"
 
 
+@pytest.mark.slow
 def test_followed_customer_is_fine_after_service_recovery() -> None:
     lesson = load_lesson(ROOT / "lessons/complaints.yaml")
     days = simulate_days(lesson)
@@ -131,6 +134,7 @@ def test_nobody_is_followed_if_both_sides_are_identical() -> None:
     assert followed(lesson, days) is None
 
 
+@pytest.mark.slow
 def test_greeting_is_the_only_flaw_in_the_followed_visit() -> None:
     """The visit has a short wait and an attentive teller, so the example is believable."""
     lesson = load_lesson(ROOT / "lessons/greeting.yaml")

@@ -86,6 +86,7 @@ def test_written_lesson_ticks_the_guess_that_its_author_chose(right):
     assert build_data([lesson])["right"] == right
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("tellers", "verb"), [(1, "rises"), (6, "falls")])
 def test_generated_lesson_asks_for_a_count_and_gives_the_wait(tellers, verb):
     options = {"Today": {}, "Other": {"staff.tellers.count": tellers}}

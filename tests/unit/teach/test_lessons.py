@@ -90,6 +90,7 @@ def test_mistake_is_reported_with_a_hint(old: str, new: str, said: str) -> None:
     assert said in found
 
 
+@pytest.mark.slow
 def test_playback_can_span_midnight() -> None:
     night = ("{open: 09:00, close: 10:00}", "{every day: '22:00-02:00'}")
     for begins, until, watched in (("23:30", "00:30", (1410, 1470)), ("00:00", "02:00", (1440, 1560))):
@@ -142,6 +143,7 @@ def test_playback_metrics_match_a_run_with_the_same_seed() -> None:
         assert 0 < day.compute_metrics(9 * 60 + 30)["fine"] < found["fine"]
 
 
+@pytest.mark.slow
 def test_placeholders_use_the_shown_day_and_twenty_full_days() -> None:
     lesson = small_lesson(("right: 2", "right: 2\nseed: 3"))
     numbers = simulate_lesson(lesson)
@@ -163,6 +165,7 @@ def test_placeholders_use_the_shown_day_and_twenty_full_days() -> None:
     assert usual[1] > usual[0] > 0
 
 
+@pytest.mark.slow
 def test_check_warns_of_an_atypical_seed_and_suggests_another() -> None:
     by_seed = {
         seed: [
@@ -265,6 +268,7 @@ def test_lesson_schema_file_is_up_to_date() -> None:
     assert text == fresh, "regenerate it: journeysim schema lesson > schemas/lesson.json"
 
 
+@pytest.mark.slow
 def test_generated_lesson_shows_a_day_that_matches_its_answer() -> None:
     """A small effect can vanish on a single day, which would contradict the typical day."""
     for factor in (0.94, 0.97, 1.03, 1.06):

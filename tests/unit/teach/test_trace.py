@@ -33,6 +33,7 @@ def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
     }
 
 
+@pytest.mark.slow
 def test_trace_matches_the_simulated_day() -> None:
     day = day_of(make_journey(EVERYTHING))
     steps = day.simulated.steps
@@ -66,6 +67,7 @@ def test_trace_matches_the_simulated_day() -> None:
         assert broken == machines.down[now]
 
 
+@pytest.mark.slow
 def test_trace_records_lunch_breaks_and_attentiveness() -> None:
     shift = {
         "people": 4,
@@ -82,6 +84,7 @@ def test_trace_records_lunch_breaks_and_attentiveness() -> None:
     assert set(read["changes"]["attentive"][is_teller]) == {80}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "change", [{"staff.tellers.absent": {"every day": 1}}, {"staff.tellers.attentive_share": 0.2}]
 )

@@ -45,6 +45,7 @@ def runs(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     return sizes
 
 
+@pytest.mark.slow
 def test_bundled_lesson_has_the_year_of_a_scenario_with_default_settings() -> None:
     year = load_lesson("one-teller-ill").year
     options = {"Today": {}, "Changed": {"staff.tellers.absent": {"every day": 1}}}

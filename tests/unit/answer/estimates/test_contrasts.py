@@ -84,6 +84,7 @@ def test_contrast_with_constant_second_pair_equals_paired_difference():
     assert (nothing.difference, nothing.low, nothing.high, nothing.p) == (0, 0, 0, 1)
 
 
+@pytest.mark.slow
 def test_run_reports_scenario_contrasts(tmp_path):
     result = run(parse_in_folder(tmp_path, SCENARIO + CONTRASTS), jobs=1)
     wait = {
@@ -102,6 +103,7 @@ def test_run_reports_scenario_contrasts(tmp_path):
     assert difference == {name: row[name].item() for name in ("difference", "low", "high", "p")}
 
 
+@pytest.mark.slow
 def test_contrasts_are_saved_and_do_not_change_the_run_id(tmp_path):
     with_, without = parse_in_folder(tmp_path, SCENARIO + CONTRASTS), parse_in_folder(tmp_path, SCENARIO)
     assert compute_run_id(with_.resolved, with_.files) == compute_run_id(without.resolved, without.files)

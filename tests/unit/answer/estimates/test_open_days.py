@@ -73,6 +73,7 @@ def test_the_explorers_outcomes_add_up_to_its_cases(claims):
     assert cases == pytest.approx(claims.on_equal_terms.options[1].metrics["cases_per_day"].mean)
 
 
+@pytest.mark.slow
 def test_those_turned_away_in_a_week_include_saturdays():
     run = simulate(COUNTER, SATURDAY | {"arrivals.per_hour": 40}, days=5, replications=4)
     card = get_scorecard(run)

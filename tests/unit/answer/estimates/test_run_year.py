@@ -109,6 +109,7 @@ def test_a_december_teller_adds_the_hours_of_december(december):
     assert tellers.utilisation.after == pytest.approx(tellers.utilisation.before * 2 / 3)
 
 
+@pytest.mark.slow
 def test_entered_costs_count_in_full_beside_a_dated_change():
     options = {"Today": {"cost_per_year": 9000}, "A": DECEMBER | {"cost_per_year": 10_000}}
     result = run(SIGNING, options=options, start_date="2027-12-01")
@@ -143,6 +144,7 @@ def test_a_second_clerk_earns_only_what_one_could_never_finish(applicants, incom
     assert get_account(result).income == pytest.approx(income, rel=0.05)
 
 
+@pytest.mark.slow
 def test_withdrawals_are_among_the_cases_that_outlast_a_day():
     impatient = {"set": {"touchpoints.apply.next.sign.patience": "20 days"}}
     metrics = run(HOLIDAYS, impatient).options[1].metrics

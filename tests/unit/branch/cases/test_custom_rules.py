@@ -44,6 +44,7 @@ class FromTheLetter(journeysim.OwnRules):
         return self.target if touchpoint == "letter" else None
 
 
+@pytest.mark.slow
 @WAITS
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_rule_sends_a_contact_to_the_queue_that_everybody_shares(wait, engine):
@@ -53,6 +54,7 @@ def test_a_rule_sends_a_contact_to_the_queue_that_everybody_shares(wait, engine)
     assert (served["started_min"][1:] >= served["ended_min"][:-1]).all()  # there is only one clerk
 
 
+@pytest.mark.slow
 @WAITS
 def test_a_rule_that_follows_the_map_changes_nothing(wait):
     assert simulate(wait, FromTheLetter(None)).equals(simulate(wait))
@@ -127,6 +129,7 @@ def test_a_loop_of_contacts_must_take_time(changes, keys, monkeypatch):
     assert steps.filter(touchpoint="desk")["joined_min"].min() >= 12 * 60
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_delay_turns_an_endless_loop_into_one_round_a_day(engine):
     check = CHECK | {"service_time": {"constant": "0 s"}, "next": [{"to": "desk", "after": "1 day"}]}

@@ -47,6 +47,7 @@ def assert_near(found, expected):
     assert {name: found[name] for name in expected} == pytest.approx(expected, rel=0.035)
 
 
+@pytest.mark.slow
 def test_70_percent_sign_without_withdrawals():
     found = at_scale(remove=[PATIENCE])
     assert_near(found, {"signed": 8.4, "declined": 3.6, "value_per_day": 15_120, "step_cost_per_day": 300})
@@ -80,6 +81,7 @@ def test_weekends_count_as_elapsed_time(after, share):
     assert_near(at_scale({AFTER: after, PATIENCE: {"constant": "4.5 days"}}), {"success_fraction": share})
 
 
+@pytest.mark.slow
 def test_failed_service_has_a_cost_and_is_not_a_success():
     found = at_scale(
         {"touchpoints.sign.failure_rate": 0.25, "touchpoints.sign.cost": 0.004, "touchpoints.talk.cost": 0},
@@ -136,6 +138,7 @@ QUERY = {
 NO_OUTCOMES = [PATIENCE, "outcomes", "touchpoints.talk.next.drops.outcome", "touchpoints.sign.next"]
 
 
+@pytest.mark.slow
 def test_success_rate_is_not_diluted_by_other_needs():
     assert_near(at_scale(QUERY, [PATIENCE]), {"signed": 4.2, "success_fraction": 0.7})
 
@@ -163,6 +166,7 @@ def recorded(tmp_path, days, changes):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay", [7, 28])
 def test_faster_decision_adds_no_sales_on_recorded_arrivals(tmp_path, delay):
     journey, applicants = recorded(tmp_path, 42, {AFTER: f"{delay} days"})
@@ -219,6 +223,7 @@ def test_expected_visits_allow_for_withdrawals(patience):
     assert compute_case_steps(journey)[1, 0] == pytest.approx(waiting, abs=0.015)
 
 
+@pytest.mark.slow
 def test_engines_agree_on_case_metrics():
     journey = mortgage({"staff.advisers.count": 1, "segments.regular.patience": {"constant": "20 min"}})
     one, other = (simulate(journey, 5, engine) for engine in ("compiled", "simpy"))

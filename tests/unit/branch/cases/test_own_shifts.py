@@ -92,6 +92,7 @@ def test_weekly_hours_worked_and_paid(changes, worked, paid):
     assert sum(compute_weekly_paid_hours(journey, WEEK).values()) == pytest.approx(paid)
 
 
+@pytest.mark.slow
 def test_utilisation_counts_the_whole_shift():
     slots = {"per_hour": 0.5}
     found = simulate(office({"arrivals": slots}), days=40)
@@ -99,6 +100,7 @@ def test_utilisation_counts_the_whole_shift():
     assert found["staff", "scribes", "utilisation"] == pytest.approx(done / 10, abs=1 / 400)
 
 
+@pytest.mark.slow
 def test_sickness_takes_whole_shifts_also_on_closed_days():
     changes = {f"{SHIFT}.on": "sat", f"{SHIFT}.people": 4, "staff.scribes.sickness_rate": 0.5}
     found = simulate(office(changes), days=40)
@@ -108,6 +110,7 @@ def test_sickness_takes_whole_shifts_also_on_closed_days():
     assert found["all", "", "staff_cost_per_day"] == pytest.approx(20 * 40 / 5)
 
 
+@pytest.mark.slow
 def test_engines_agree():
     journey = office(SATURDAY | {"staff.scribes.sickness_rate": 0.2, "arrivals.per_hour": 2})
     assert simulate(journey, 5, "simpy") == pytest.approx(simulate(journey, 5), rel=0, abs=0, nan_ok=True)

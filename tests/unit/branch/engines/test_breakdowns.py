@@ -115,6 +115,7 @@ def test_expected_wait_counts_only_working_machines(engine: str) -> None:
     assert [row.outcome for row in rows(engine, data, broken(data)[0] + 1)] == ["balked"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("up", "repair", "share"),
     [

@@ -71,6 +71,7 @@ def test_numbers_are_uniform(stream: str) -> None:
     assert stats.kstest(np.modf(u * 2.0**40)[0], "uniform").pvalue > 0.001
 
 
+@pytest.mark.slow
 def test_adjacent_draws_are_independent() -> None:
     """Check adjacent streams, days, replications, seeds and customers."""
     size = 100_000

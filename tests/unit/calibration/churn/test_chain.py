@@ -65,6 +65,7 @@ def test_a_chinese_log_with_timestamps_and_padded_ids_gives_the_same_ratio(bank,
     assert other.wait_ratio.value == pytest.approx(fit.wait_ratio.value, abs=0.003)
 
 
+@pytest.mark.slow
 def test_branches_have_queues_of_their_own(bank):
     quiet = bank.tickets.with_columns(customer_id=None, wait_min=0.0, branch=pl.lit("B"))
     both = pl.concat([bank.tickets.with_columns(branch=pl.lit("A")), quiet], how="vertical_relaxed")
@@ -72,6 +73,7 @@ def test_branches_have_queues_of_their_own(bank):
     assert together.value == pytest.approx(alone.value, abs=0.001)
 
 
+@pytest.mark.slow
 def test_the_hint_about_an_unknown_id_column_works(bank, fit):
     log = bank.tickets.rename({"customer_id": "who"})
     with pytest.raises(InputError, match=r'columns={"customer": "NAME"}'):
@@ -79,6 +81,7 @@ def test_the_hint_about_an_unknown_id_column_works(bank, fit):
     assert fit_churn(bank.customers, tickets=log, columns={"customer": "who"}).parameters == fit.parameters
 
 
+@pytest.mark.slow
 def test_tickets_that_match_no_customer_are_refused(bank):
     with pytest.raises(InputError, match="no ticket belongs to a customer"):
         fit_churn(bank.customers, tickets=bank.tickets.with_columns(pl.col("customer_id") + 10**6))
@@ -86,6 +89,7 @@ def test_tickets_that_match_no_customer_are_refused(bank):
         fit_churn(bank.customers.drop("customer_id"), tickets=bank.tickets)
 
 
+@pytest.mark.slow
 def test_a_short_log_is_reported_as_too_little(bank):
     last_month = fit_churn(bank.customers, tickets=bank.tickets.filter(pl.col("arrival").dt.month() == 6))
     assert last_month.wait_ratio is None
@@ -97,6 +101,7 @@ def test_a_short_log_is_reported_as_too_little(bank):
     assert factor * fit.wait_ratio.leavers >= 700
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ratio", [1.0, 1.1])
 def test_a_table_of_mean_waits_gives_the_ratio_with_a_warning(ratio):
     rng = np.random.default_rng(1)
@@ -132,6 +137,7 @@ def test_the_figure_needs_a_map(fit):
         report.churn_and_satisfaction_by_wait(fit)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("missing", [None, 0])
 def test_abandoned_tickets_without_ids_get_a_warning(bank, missing):
     gave_up = pl.col("wait_min") > 8

@@ -381,6 +381,7 @@ def test_customers_keep_their_ids_and_the_edges_of_observation(tmp_path):
     assert "joined: date of joining\n  left: date of leaving\n  not used: colour" in str(fit)
 
 
+@pytest.mark.slow
 def test_scenario_has_the_segments_and_an_edited_one_is_kept(tmp_path):
     table = pl.DataFrame({"月份": month(0), "客群": ["贵宾", "普通"], "期初": [1000, 3000], "流失": [10, 60]})
     fit = fit_churn(table)

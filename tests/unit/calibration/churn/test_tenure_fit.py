@@ -40,12 +40,14 @@ def test_exact_cohort_recovers_its_parameters():
     assert "95% confidence interval" in str(fit)
 
 
+@pytest.mark.slow
 def test_censored_customers_recover_their_parameters():
     fit = fit_customers(customers(20_000))
     assert fit.parameters == pytest.approx(fit_customers(cohort()).parameters, rel=0.1)
     assert not fit.is_poor
 
 
+@pytest.mark.slow
 def test_every_form_of_input_gives_the_same_fit_and_is_a_behaviour(tmp_path):
     table, path = cohort(), tmp_path / "c.csv"
     table.write_csv(path)
@@ -79,6 +81,7 @@ def test_rows_in_whole_years_equal_their_cohort_table(tmp_path, header, yes, no,
     assert ("was read as years" in str(fit)) == (header == "tenure,churned")
 
 
+@pytest.mark.slow
 def test_delayed_entry_is_taken_into_account():
     table = customers(30_000).with_columns(entry=np.random.default_rng(2).integers(0, 3, 30_000) * 12)
     fit = fit_customers(table.filter(pl.col("tenure_months") > pl.col("entry")))

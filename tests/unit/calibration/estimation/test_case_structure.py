@@ -56,6 +56,7 @@ def compute_shares(rules):
     return shares
 
 
+@pytest.mark.slow
 def test_rare_routes_to_a_later_day_are_pooled(tmp_path):
     def plan(case):
         return [("Apply", 0), *([(("Call", "Papers", "Sign")[case % 3], WEEK_MIN)] if case % 2 else [])]
@@ -126,6 +127,7 @@ def test_memoryless_routes_raise_no_alarm_even_if_the_log_cuts_cases_short(seed)
     assert detect(log.filter(pl.col("start") < FIRST_CASE + timedelta(weeks=8))) == {}
 
 
+@pytest.mark.slow
 def test_one_customer_per_server_raises_no_alarm_with_rounded_times():
     rows = tickets(3, 25, [(9, 3)])
     rounded = rows.with_columns(started=pl.col("started").dt.truncate("1m")).with_columns(
@@ -140,6 +142,7 @@ def build_chats():
     return tickets(2, 30, [(9, 4)]).select("arrived", "started", "ended", "left", agent)
 
 
+@pytest.mark.slow
 def test_shared_servers_add_a_warning_to_the_fit_and_the_answer(tmp_path):
     made = maps_from_log(build_chats(), tmp_path / "map.yaml", tested="what-ifs")
     assert "apart from that, the map is reliable enough for what-if analysis" in " ".join(
@@ -176,6 +179,7 @@ def build_loans():
     return log.with_columns(result=pl.when(is_last).then(result))
 
 
+@pytest.mark.slow
 def test_a_column_of_results_becomes_outcomes_with_their_probabilities(tmp_path):
     path, columns = tmp_path / "map.yaml", {"case_outcome": "result"}
     made = maps_from_log(build_loans(), path, columns=columns)
@@ -192,6 +196,7 @@ def test_a_column_of_results_becomes_outcomes_with_their_probabilities(tmp_path)
     assert (signed.kind, signed.value) == ("success", 900)
 
 
+@pytest.mark.slow
 def test_tickets_can_have_outcomes(tmp_path):
     rows = tickets(1, 10, [(9, 4)], patience_min=1e6).select("arrived", "started", "ended", "server").head(60)
     rows = rows.with_columns(sale=pl.Series(["sold", "no sale", "no sale"] * 20))

@@ -128,6 +128,7 @@ def test_recorded_days_replay_every_arrival(made, log):
     assert come["all", "visits_per_day"] * 25 == log.height
 
 
+@pytest.mark.slow
 def test_night_shift_belongs_to_the_date_on_which_it_starts(tmp_path):
     by_day = tickets(5, 25, ((9, 2),))
     times = pl.col("arrived", "started", "ended", "left")
@@ -172,6 +173,7 @@ def test_staff_are_not_paid_during_a_midday_closure(tmp_path):
     assert len(fit_arrivals(few).opened(0)) == 1
 
 
+@pytest.mark.slow
 def test_very_short_services_are_fitted_separately_only_if_present():
     quiet = tickets(10, 60, ((9, 9),))
     assert fit_branch(quiet).places["counter"].service_time[""][""].short is None
@@ -212,6 +214,7 @@ def generate_two_ticket_types(column, first, second):
     return both.sort("arrived")
 
 
+@pytest.mark.slow
 def test_needs_with_the_same_servers_share_a_queue():
     apart = fit_branch(generate_two_ticket_types("need", "cash", "advice"))
     assert sorted(apart.groups.values()) == [("advice line",), ("cash line",)]
@@ -235,6 +238,7 @@ def test_few_abandonments_give_exponential_patience():
     assert patience.fitted.mean_s.holds(21 * 60)
 
 
+@pytest.mark.slow
 def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
     both = generate_two_ticket_types("need", "cash", "advice")
     patient = fit_branch(both.filter(pl.col("served") | (pl.col("need") == "cash")))
@@ -265,6 +269,7 @@ def test_needs_beyond_the_limit_are_pooled(tmp_path):
     assert not any("is not in the map" in note for note in test.notes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("of", ["segment", "need"])
 def test_priority_is_inferred_from_overtaking(of, tmp_path):
     log = tickets(10, 25, ((9, 2),)).with_columns(pl.lit("regular").alias(of))
@@ -280,6 +285,7 @@ def test_priority_is_inferred_from_overtaking(of, tmp_path):
     assert {name: one.priority for name, one in getattr(journey, f"{of}s").items()} == fit.priorities.ranks
 
 
+@pytest.mark.slow
 def test_missing_segments_are_imputed_within_each_need():
     log = tickets(10, 25, ((9, 3),))
     number = pl.int_range(pl.len())

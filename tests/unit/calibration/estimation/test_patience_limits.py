@@ -9,6 +9,7 @@ from journeysim.calibration.estimation.likelihoods import fit_bounded_patience
 from journeysim.journey import Distribution
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_no_shows_unrelated_to_the_wait_give_a_valid_patience_with_the_recorded_share(seed):
     random = np.random.default_rng(seed)

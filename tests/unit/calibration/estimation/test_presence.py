@@ -18,6 +18,7 @@ from journeysim.errors import InputError
 ROSTER = ((9, 2), (12, 4), (14, 3))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pick", PICKS)
 @pytest.mark.parametrize("per_hour", [25, 40])
 def test_staffing_is_recovered_under_any_server_selection_rule(pick, per_hour):
@@ -31,6 +32,7 @@ def test_early_first_service_implies_presence_at_opening():
     assert fit_branch(log, Rule.GAPS).presence.people[0, 0, 0] == 1
 
 
+@pytest.mark.slow
 def test_dated_roster_preserves_total_staff_hours():
     presence = fit_branch(tickets(5, 25, ROSTER)).presence
     for people in (0.5, 1.25):
@@ -42,6 +44,7 @@ def test_dated_roster_preserves_total_staff_hours():
         assert (hours * monday["people"].to_numpy()).sum() == pytest.approx(8 * people, abs=0.1)
 
 
+@pytest.mark.slow
 def test_idle_server_counts_as_unavailable_while_customers_wait():
     # One desk, where the second customer either waits from 09:15 to 09:25 or does not wait.
     days = pl.DataFrame({"date": [date(2027, 3, day) for day in range(1, 21)]})
@@ -67,6 +70,7 @@ def test_idle_server_counts_as_unavailable_while_customers_wait():
     assert fit_branch(log.with_columns(after_s=pl.lit(900.0))).presence.people[0, 0].min() == 1
 
 
+@pytest.mark.slow
 def test_roster_file_overrides_inferred_staffing(tmp_path):
     log = tmp_path / "tickets.csv"
     tickets(2, 25, ROSTER).select("arrived", "started", "ended", "left", "server").write_csv(log)
@@ -127,12 +131,14 @@ def test_server_speed_differences_and_their_effect_are_estimated():
     assert compare_server_speeds(to_steps(log.with_columns(server=pl.lit(None, pl.String)))) is None
 
 
+@pytest.mark.slow
 def test_staffing_is_inferred_without_a_server_column():
     log = tickets(10, 25, ROSTER)
     nameless = fit_branch(log.with_columns(server=pl.lit(None, pl.String)))
     assert np.array_equal(nameless.presence.people, fit_branch(log).presence.people)
 
 
+@pytest.mark.slow
 def test_batching_days_does_not_change_inferred_staffing(monkeypatch):
     """Long logs are processed in batches to limit memory use."""
     log = tickets(7, 25, ROSTER)
@@ -186,6 +192,7 @@ def test_employee_who_rotates_between_queues_is_counted():
     assert found.sum(axis=0).tolist() == [1] * 16
 
 
+@pytest.mark.slow
 def test_staffing_dip_is_recovered_despite_hours_without_waits():
     """An hour without waits gives no information about staffing in the next hour."""
     found = fit_branch(tickets(10, 18, ((9, 4), (12, 2), (14, 4)))).presence.people[0].mean(axis=0)

@@ -59,6 +59,7 @@ def test_calling_ratio_is_recovered_in_the_order_of_its_turns(shares, calls, tmp
     assert [*rules.call_ratio["line"].calls.items()] == [*calls.items()]
 
 
+@pytest.mark.slow
 def test_calling_ratio_by_need_replaces_priorities_and_head_starts(tmp_path):
     tickets = read_tickets(RuledBranch(shares=TWO_SEGMENTS, calls={"vip": 1, "regular": 1}), tmp_path)
     for log in (tickets, tickets.with_columns(need="segment", segment=pl.lit(None, pl.String))):
@@ -67,6 +68,7 @@ def test_calling_ratio_by_need_replaces_priorities_and_head_starts(tmp_path):
         assert (fit.head_start_s, fit.priorities.lines) == ({}, frozenset())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "no_shows", ["called", *(pytest.param(kind, marks=pytest.mark.slow) for kind in ("left", "nothing"))]
 )
@@ -81,6 +83,7 @@ def test_no_show_time_is_recovered_with_the_true_staffing_patience_and_wrap_up(n
     assert fit.places["counter"].after.fitted.mean_s.value == pytest.approx(12, abs=1)
 
 
+@pytest.mark.slow
 def test_no_show_time_is_read_from_the_durations_if_servers_are_not_named(tmp_path):
     tickets = read_tickets(NO_SHOWS, tmp_path).with_columns(server=pl.lit(None, pl.String))
     assert detect(tickets).no_show_s["line"].value == pytest.approx(120, abs=1)
@@ -106,6 +109,7 @@ def test_speed_up_is_recovered_with_the_unhurried_service_time(speed_up, tmp_pat
     assert fit.places["counter"].service_time[""][""].fitted.mean_s.value == pytest.approx(300, rel=0.04)
 
 
+@pytest.mark.slow
 def test_all_three_rules_are_found_together(tmp_path):
     calls = {"vip": 1, "regular": 2}
     branch = replace(NO_SHOWS, per_hour=32, shares=TWO_SEGMENTS, calls=calls, speed_up=(3, 0.6))

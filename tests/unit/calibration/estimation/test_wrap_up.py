@@ -62,6 +62,7 @@ def test_wrap_up_is_not_absence(draw, mean_s):
     assert (round_headcounts(fit.presence.people) == 5).mean() > 0.97
 
 
+@pytest.mark.slow
 def test_breaks_and_sick_days_are_found_beside_wrap_up():
     def away(day, agent):
         return {0: (3, 4), 1: (6, 6.25), 2: (0, 24 * (day == 2))}.get(agent, (0, 0))

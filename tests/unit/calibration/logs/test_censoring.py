@@ -67,6 +67,7 @@ def test_cases_from_before_the_log_are_not_arrivals(tmp_path, days):
     assert_signing(fit)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days_before", [0, 40])
 def test_cases_that_really_begin_at_a_later_step_remain(tmp_path, days_before):
     fit, rules = fit_log(make_log(days_before=days_before, direct=0.2), tmp_path)

@@ -53,6 +53,7 @@ def test_ambiguous_columns_are_reported_and_the_answer_is_saved(calls: Path) -> 
     assert measures(again.tickets)[:4] == truth(lambda visit: visit.came)[:4]
 
 
+@pytest.mark.slow
 def test_column_contradicted_by_many_rows_is_rejected(tmp_path: Path) -> None:
     rows = [
         [v.number, v.arrived, v.called - timedelta(hours=at % 5 < 2), v.server] for at, v in enumerate(SERVED)

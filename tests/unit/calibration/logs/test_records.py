@@ -140,6 +140,7 @@ def test_all_common_formats_give_the_same_tickets(
     assert said in "\n".join(log.reading)
 
 
+@pytest.mark.slow
 def test_chinese_noon_marker_covers_both_sides_of_twelve(tmp_path: Path) -> None:
     """Phones and spreadsheets write 中午11:43 for 11:43 and 中午12:05 for 12:05."""
 
@@ -158,6 +159,7 @@ def test_chinese_noon_marker_covers_both_sides_of_twelve(tmp_path: Path) -> None
     assert read(tmp_path, rows, chinese).tickets.equals(expected)
 
 
+@pytest.mark.slow
 def test_excel_and_parquet_give_the_same_tickets(tmp_path: Path, clean: pl.DataFrame) -> None:
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         sheet = book.add_worksheet("Export")
@@ -197,6 +199,7 @@ def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame
     assert log.reading[-1].endswith("sheet Totals")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["xlsx", "csv"])
 def test_header_can_span_two_rows(tmp_path: Path, clean: pl.DataFrame, ending: str) -> None:
     heads = [
@@ -290,6 +293,7 @@ def test_ambiguous_date_order_is_never_guessed(tmp_path: Path, clean: pl.DataFra
     assert "omit the date order" in error_message([later], date_order="mdy")
 
 
+@pytest.mark.slow
 def test_date_order_is_inferred_from_another_column(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = make_tickets()
     for row in rows:
@@ -302,6 +306,7 @@ def test_date_order_is_inferred_from_another_column(tmp_path: Path, clean: pl.Da
     assert "ask for a new export" in message
 
 
+@pytest.mark.slow
 def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, row[2].strftime("%d%m%Y")] for row in make_tickets()]
     for row in rows:
@@ -407,6 +412,7 @@ def test_each_fault_is_reported_with_count_and_example(
         assert sum(value not in values for value in kept) <= 1
 
 
+@pytest.mark.slow
 def test_identical_rows_without_a_ticket_number_are_not_duplicates(tmp_path: Path) -> None:
     rows = [row[1:] for row in make_tickets()]
     assert read(tmp_path, [*rows, rows[5]], head=HEAD[1:]).tickets.height == 41
@@ -434,6 +440,7 @@ def test_selecting_a_branch_requires_a_branch_column(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.slow
 def test_abandoned_tickets_have_a_recorded_or_estimated_wait(tmp_path: Path) -> None:
     rows = [[*row, ""] for row in make_tickets()]
     for row in rows[:3]:
@@ -470,6 +477,7 @@ def test_no_show_is_not_counted_as_served(tmp_path: Path, head: str, word: str) 
     assert 0 < log.tickets["wait_s"][late] < (rows[late][3] - rows[late][2]).total_seconds()
 
 
+@pytest.mark.slow
 def test_transferred_ticket_waits_from_the_time_of_transfer(tmp_path: Path) -> None:
     rows = make_tickets()
     _, _, taken, _, finished, _ = rows[5]
@@ -480,6 +488,7 @@ def test_transferred_ticket_waits_from_the_time_of_transfer(tmp_path: Path) -> N
     assert log.tickets.filter(need="loan").select("arrived", "wait_s").row(0) == (finished, 90)
 
 
+@pytest.mark.slow
 def test_late_non_ascii_text_and_placeholder_server_names(tmp_path: Path) -> None:
     times = make_tickets()[0][2:5]
     rows = [["A1", "cash", *times, " N/A "]] * 20_000
@@ -513,6 +522,7 @@ def test_names_are_decoded_correctly_or_rejected(
             kind_of_log([path])
 
 
+@pytest.mark.slow
 def test_name_truncated_within_a_character_is_read(tmp_path: Path) -> None:
     times = make_tickets()[0][2:5]
     path = write(tmp_path / "log.csv", [["A1", "Geschäft", *times, ""], ["A2", "Kredit für", *times, ""]])
@@ -522,6 +532,7 @@ def test_name_truncated_within_a_character_is_read(tmp_path: Path) -> None:
     assert log.tickets["need"].to_list() == ["Geschäft", "Kredit für", "Überweisungsgeb\ufffd"]
 
 
+@pytest.mark.slow
 def test_needs_that_differ_only_in_case_are_merged(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = make_tickets()
     for at, need in ((3, "CASH"), (5, "cash."), (7, "ｃａｓｈ")):
@@ -539,6 +550,7 @@ def test_misspelt_column_gets_a_suggestion_despite_a_title_row(tmp_path: Path) -
     assert "one of dmy, mdy, ymd is required, found dd.mm" in error_message([path], date_order="dd.mm")
 
 
+@pytest.mark.slow
 def test_title_row_and_overlong_row_are_skipped(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(
         tmp_path / "log.csv", [*make_tickets()[:20], [*make_tickets()[0], "x"], *make_tickets()[20:]]
@@ -549,23 +561,27 @@ def test_title_row_and_overlong_row_are_skipped(tmp_path: Path, clean: pl.DataFr
     assert rules(log) == {"more cells than the table has columns": 1}
 
 
+@pytest.mark.slow
 def test_stray_quotes_and_excel_text_formulas_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[f'="{row[0]}"', *row[1:5], f'{row[5]} 12"'] for row in make_tickets()]
     tickets = read(tmp_path, rows, head=[f'"{name}"' for name in HEAD]).tickets
     assert tickets.with_columns(pl.col("server").str.strip_suffix(' 12"')).equals(clean)
 
 
+@pytest.mark.slow
 def test_date_on_the_first_row_of_each_day_is_filled_down(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, "" if number % 20 else row[2].date()] for number, row in enumerate(make_tickets())]
     assert read(tmp_path, rows, "%H:%M:%S", head=[*HEAD, "day"]).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_carriage_return_line_endings_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(tmp_path / "log.csv", make_tickets())
     path.write_bytes(path.read_bytes().replace(b"\r\n", b"\n").replace(b"\n", b"\r"))
     assert read_log([path]).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_midnight_placeholder_is_read_as_missing(tmp_path: Path) -> None:
     rows = [[*row, "00:00:00", row[2].date()] for row in make_tickets()]
     for row in rows[:3]:
@@ -608,6 +624,7 @@ def test_durations_replace_times(tmp_path: Path, clean: pl.DataFrame) -> None:
     assert read_log([log], columns=named).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[1], row[2], (row[3] - row[2]).total_seconds() / 60, (row[4] - row[3]).total_seconds() / 60]
@@ -655,6 +672,7 @@ def test_log_can_have_one_row_per_ticket_event(tmp_path: Path, clean: pl.DataFra
     assert "one row for each ticket event, merged into 40 tickets" in log.reading
 
 
+@pytest.mark.slow
 def test_recorded_wait_is_checked_against_the_timestamps(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, f"{(row[3] - row[2]).total_seconds() / 60:.3f}"] for row in make_tickets()]
     rows[7][6] = "55"
@@ -663,6 +681,7 @@ def test_recorded_wait_is_checked_against_the_timestamps(tmp_path: Path, clean: 
     assert rules(log) == {"a recorded wait that does not match the timestamps": 1}
 
 
+@pytest.mark.slow
 def test_daylight_saving_change_does_not_affect_waits(tmp_path: Path) -> None:
     first = datetime(2027, 10, 31, 0, 58, 0)  # noqa: DTZ001
     rows = [[f"A{at}", "cash", first + timedelta(minutes=5 * at), first, first, "desk 1"] for at in range(40)]
@@ -696,6 +715,7 @@ def test_unusual_days_and_surges_are_reported_and_flagged(tmp_path: Path) -> Non
     assert "2027-03-16 12:00 (36 vs 6)" in text
 
 
+@pytest.mark.slow
 def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
     good = write(tmp_path / "log.csv", make_tickets())
     notes = write(tmp_path / "notes.md", [])
@@ -707,6 +727,7 @@ def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
     assert [line.split(":")[0] for line in message.splitlines()] == list(map(str, wrong))
 
 
+@pytest.mark.slow
 def test_log_paths_and_arguments_are_validated(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(tmp_path / "log.csv", make_tickets())
     for named in (path, str(path), tmp_path.glob("log.*")):

@@ -50,6 +50,7 @@ def write(tmp_path):
     return write_log
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("headings", "columns", "names"),
     [
@@ -140,11 +141,13 @@ def test_visits_keep_their_routes_abandonments_and_labels(write, tmp_path):
     assert "spellings of one name were merged: RETAIL = Retail" in maps.log.reading
 
 
+@pytest.mark.slow
 def test_churn_uses_the_waits_of_all_stages(write):
     tickets = read_customer_tickets(write(f"{PLAIN},customer_id", [*TIMES, ROW]), {}, None)
     assert tickets.rows["wait_min"].to_list() == pytest.approx(VISITS.select(W1 + W2).to_series().to_list())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("headings", "columns", "named"),
     [
@@ -170,6 +173,7 @@ def test_error_quotes_the_cells_of_a_joined_time(write):
         read_log(write("year,month,day,hour,minute,wait_min,service_min", [*DATE, 77, 5, W1, D1]))
 
 
+@pytest.mark.slow
 def test_id_that_hardly_repeats_is_no_employee_unless_named(write):
     path = write("arrived,started,ended,user_id", [*TIMES[:3], ROW % 190])
     log = read_log(path)

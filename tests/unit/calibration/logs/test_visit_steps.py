@@ -83,6 +83,7 @@ def test_customers_with_an_appointment_are_counted(tmp_path):
     assert "40 customers had an appointment; the map treats them like all other customers" in made.log.reading
 
 
+@pytest.mark.slow
 def test_steps_of_a_case_on_one_day_form_a_visit(tmp_path):
     rng = np.random.default_rng(1)
     rows = []

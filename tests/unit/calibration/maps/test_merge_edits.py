@@ -334,6 +334,7 @@ def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     assert made.renewal.kept == ["staff.people.cost_per_hour"]
 
 
+@pytest.mark.slow
 def test_first_fit_uses_the_bank_wages(tmp_path):
     (tmp_path / "records").mkdir()
     (tmp_path / "bank.yaml").write_text("wages: {people: 22}")

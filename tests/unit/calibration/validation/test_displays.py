@@ -47,6 +47,7 @@ def shown(log, tmp_path_factory):
     return path
 
 
+@pytest.mark.slow
 def test_arrivals_service_times_and_staffing_are_recovered(log, shown, tmp_path):
     made = maps_from_log([shown], tmp_path / "branch.yaml")
     found = made.log.tickets
@@ -63,6 +64,7 @@ def test_invalid_date_order_is_rejected_for_displays(shown, tmp_path):
         maps_from_log([shown], tmp_path / "map.yaml", date_order="dd.mm")
 
 
+@pytest.mark.slow
 def test_several_branches_require_a_choice(shown, tmp_path):
     one = pl.read_parquet(shown)
     pl.concat([one, one.with_columns(place=pl.lit("other"))]).write_parquet(tmp_path / "both.parquet")
@@ -72,6 +74,7 @@ def test_several_branches_require_a_choice(shown, tmp_path):
     assert made.fit.dates[0] == date(2027, 3, 1)
 
 
+@pytest.mark.slow
 def test_true_map_predicts_the_queue_length(log, shown, tmp_path):
     (tmp_path / "known.yaml").write_text(
         """\

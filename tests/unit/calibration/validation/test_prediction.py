@@ -25,6 +25,7 @@ def branch(tmp_path_factory):
     return folder / "branch.yaml", folder / "tickets.csv"
 
 
+@pytest.mark.slow
 def test_loaded_map_and_its_file_give_the_same_prediction(branch):
     path, log = branch
     by_file, by_map = (predict_days(map_, [log], replications=1) for map_ in (path, load_journey(path)))
@@ -60,6 +61,7 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys, mon
         assert [line.split(b"#")[0].strip() for line in lines] == [b"validation_status: what-ifs"]
 
 
+@pytest.mark.slow
 def test_validate_reads_its_map_once(branch, monkeypatch, capsys):
     path, log = branch
     monkeypatch.setattr(prediction, "load_map", lambda _: pytest.fail("the map is read a second time"))

@@ -82,6 +82,7 @@ def test_customers_who_abandoned_get_random_service_times(log, days):
     assert not drawn.filter(pl.col("row").is_in(gave_up))["same"].all()
 
 
+@pytest.mark.slow
 def test_option_transforms_each_recorded_service_time(days):
     (mixture,) = days.document.data["touchpoints"]["counter"]["service_time"].values()
     ((family, numbers),) = mixture[0]["of"].items()

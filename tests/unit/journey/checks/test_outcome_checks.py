@@ -81,6 +81,7 @@ def test_need_that_never_reaches_outcome_is_not_tracked():
     assert flag_tracked_needs(journey) == flag_valued_needs(journey) == [True, False]
 
 
+@pytest.mark.slow
 def test_check_counts_many_delays_without_effect_and_json_lists_them(tmp_path):
     notes = json.loads(journeysim("check", "six-calls", "--json", folder=tmp_path).stdout)["files"][0][
         "notes"

@@ -109,6 +109,7 @@ def test_rules_are_listed_for_the_map_or_for_some_queues() -> None:
     assert list_queue_rules(make_journey(counter())) == ()
 
 
+@pytest.mark.slow
 def test_calling_ratio_warns_until_the_listed_customers_share_the_queue() -> None:
     ratio = journeysim.load_journey("city-branch").patched(
         {"queues.counter_line.call_ratio": {"vip": 1, "regular": 3}}

@@ -47,6 +47,7 @@ def test_a_synonym_of_a_required_key_is_one_problem():
     assert [problem.hint for problem in error.value.problems] == ["did you mean needs?"]
 
 
+@pytest.mark.slow
 def test_every_synonym_leads_to_a_key():
     schemas = json.dumps([build_journey_schema(), build_scenario_schema()])
     assert [key for key in KEY_SYNONYMS if f'"{key}": {{' not in schemas] == []

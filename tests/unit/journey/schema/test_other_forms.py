@@ -120,6 +120,7 @@ def test_a_mistake_is_reported_once_where_it_is_written(keys, line, path):
     assert [(each.line, each.path) for each in error.value.problems] == [(line, path)]
 
 
+@pytest.mark.slow
 def test_changes_need_no_set():
     changes = "staff.clerks.count: +1, patience: 9 min, touchpoints.desk.fails: 1%"
     direct, usual = (
@@ -132,6 +133,7 @@ def test_changes_need_no_set():
     Draft202012Validator(build_scenario_schema()).validate(read(direct))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("reach", "people"), [("1", 1), ("1%", 20), ("100%", 2000), ("0.001%", 1)])
 def test_reach_can_be_a_share_of_all_banks_customers(reach, people):
     event = f"{{date: 2027-02-01, story: bad, reach: {reach}}}"

@@ -68,6 +68,7 @@ FORMS_OF_SIX_MINUTES = [
 ]  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", VARYING)
 def test_every_varying_duration_takes_every_form(path):
     for form in FORMS_OF_SIX_MINUTES[: -1 if "breakdown" in path else None]:  # a machine has no need

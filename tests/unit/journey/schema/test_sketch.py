@@ -267,6 +267,7 @@ def test_a_step_needs_nothing_after_its_colon():
     assert (error.line, error.hint) == (6, "move it to touchpoints.ticket.served_by")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("span", ["6-10 min", "6 to 10 minutes", "6~10分钟"])
 def test_a_range_of_durations_is_uniform(span):
     short = SHORT.replace("8 min", span)

@@ -34,6 +34,7 @@ def by_word_of_mouth(done: Projection) -> float:
     return done.months[-1]["customers_by_word_of_mouth"]
 
 
+@pytest.mark.slow
 def test_nothing_is_attributed_without_word_of_mouth():
     assert [by_word_of_mouth(done) for done in projected(SILENT)] == [0, 0, 0]
 

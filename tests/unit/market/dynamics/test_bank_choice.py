@@ -230,6 +230,7 @@ def test_bank_tags_are_hashes_of_their_names():
     assert BANKS.tags == tuple(map(hash_name, NAMES))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("banks", [2, 3, 5])
 def test_constants_do_not_amplify_rounding_errors(banks):
     for seed in range(30):  # some of these targets cannot be met

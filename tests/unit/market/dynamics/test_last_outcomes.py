@@ -31,6 +31,7 @@ journey:
 """
 
 
+@pytest.mark.slow
 def test_losses_by_last_outcome_add_up_and_follow_the_scores():
     today = journeysim.run(parse_scenario(SCENARIO, "claims.yaml"), jobs=1).baseline
     by_outcome = today.by("last_outcome")

@@ -49,6 +49,7 @@ def test_relay_number_is_higher_in_networks_with_hubs():
     assert relay_number(star(9), 1000) == star(9).onward_ties
 
 
+@pytest.mark.slow
 def test_relay_number_predicts_cascade_size():
     network = random_ties(50_000, 16, RandomStreams(2, 0))
     number = relay_number(network, 0.5)

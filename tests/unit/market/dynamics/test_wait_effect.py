@@ -62,6 +62,7 @@ def test_waits_that_depend_only_on_the_line_and_hour_explain_nothing():
     assert tickets.compute_congestion_waits() == pytest.approx(0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ratio", [1.03, 1.1])
 def test_customers_hazards_have_the_given_ratio(ratio):
     none, effect = (warm_up({RATIO: each}).wait_effect for each in (1, ratio))
@@ -70,6 +71,7 @@ def test_customers_hazards_have_the_given_ratio(ratio):
     assert np.exp(slope) == pytest.approx(ratio, abs=0.015)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("ratio", "strength", "low", "high"), [(0.9, 0, 0.96, 0.99), (5, 20, 1.1, 2)])
 def test_a_ratio_out_of_reach_is_clipped(ratio, strength, low, high):
     """The lowest ratio is just below 1, because those who abandon never meet an indifferent employee."""
@@ -78,6 +80,7 @@ def test_a_ratio_out_of_reach_is_clipped(ratio, strength, low, high):
     assert low <= effect.ratio <= high
 
 
+@pytest.mark.slow
 def test_without_a_queue_the_assumed_strength_stays():
     effect = warm_up(
         {RATIO: 1.1, "touchpoints.counter": {"service_time": "3 min"}}, customers=300
@@ -113,6 +116,7 @@ def test_an_invalid_ratio_is_refused_with_an_example(value):
         build({RATIO: value})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "changes", [{}, {"behaviour.churn.annual_rate": 0.05, "behaviour.churn.heterogeneity": 1}]
 )

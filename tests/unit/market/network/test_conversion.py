@@ -46,6 +46,7 @@ def network_warnings(scenario):
     return [str(warning) for warning in scenario.warnings if "the network" in warning.problem]
 
 
+@pytest.mark.slow
 def test_a_graph_and_its_edge_lists_give_the_same_network():
     graph = named_graph()
     edges = nx.to_pandas_edgelist(graph)
@@ -96,6 +97,7 @@ def test_invalid_networks_are_rejected(network, message):
         town(network=network)
 
 
+@pytest.mark.slow
 def test_hint_for_an_oversized_network_works():
     with pytest.raises(InputError, match=r"must have at most 400 people, found 501 people.* to 176 or more"):
         town(network=named_graph(501))
@@ -128,6 +130,7 @@ def test_network_sets_market_size_when_customers_is_omitted():
     assert get_market(town(network=named_graph(), customers=None)).people == 400
 
 
+@pytest.mark.slow
 def test_banks_are_counted_from_a_fully_labelled_network():
     graph = with_banks(named_graph(), ("Ours", 100), ("North", 180), ("South", 120))
     options = {"Today": {}, "Entrant": {"market.rivals.New": {"opens": "2027-02-01"}}}

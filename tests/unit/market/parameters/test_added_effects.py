@@ -48,6 +48,7 @@ def test_a_partial_behaviour_follows_its_preset():
     assert effects(load_behaviour({"behaviour": "Ours", "preset": "evidence"}).behaviour) == (1, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("changes", [{}, {"word_of_mouth.intensity": 1.0}])
 def test_run_with_an_older_behaviour_round_trips(changes, tmp_path):
     behaviour = {"file": str(write_older_copy("evidence", tmp_path)), "set": changes}

@@ -29,6 +29,7 @@ def test_saved_run_keeps_the_former_range():
     assert get_range(run.scenario.behaviour) == FORMER_RANGE
 
 
+@pytest.mark.slow
 def test_entered_range_survives_a_rerun(tmp_path):
     entered = {"behaviour.parameter_sampling.nobody": {PATH: "0 to 0.32"}}
     journey = {

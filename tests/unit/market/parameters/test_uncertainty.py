@@ -47,6 +47,7 @@ def test_next_sixteen_samples_are_antithetic(alternatives):
     np.testing.assert_allclose(heard[:16] + heard[16:], 0.6)
 
 
+@pytest.mark.slow
 def test_samples_depend_on_the_seed(alternatives):
     one, other = (draw_samples(alternatives(), seed) for seed in (1, 2))
     assert one != other

@@ -106,6 +106,7 @@ def test_bad_stories_go_to_the_touchpoint_that_caused_them(rule, decision, culpr
     assert by(run.baseline, "source_need", "bad_stories")["loan"] == total
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("key", "choice"), [("by_size", "size"), ("by_convenience", "convenience")])
 def test_new_customers_who_all_choose_alike_are_counted_together(key, choice):
     shares = {
@@ -116,6 +117,7 @@ def test_new_customers_who_all_choose_alike_are_counted_together(key, choice):
     assert by(today, "choice", "acquired")[choice] == pytest.approx(today.metrics["acquired"].mean)
 
 
+@pytest.mark.slow
 def test_nobody_comes_through_what_they_heard_if_nobody_talks():
     today = simulate(market={"word_of_mouth": {"model": "none"}}).baseline
     assert today.metrics[SHARE].mean == 0

@@ -43,6 +43,7 @@ def test_warm_up_includes_only_programmes_already_running(dates, active):
     assert [is_active(programme, market, month) for month in (-12, -1, 0, 1)] == active
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "programme",
     [
@@ -68,6 +69,7 @@ def test_baseline_customers_and_churn_stay_as_entered(programme):
     assert 1 - (1 - lost) ** 12 == pytest.approx(0.3, abs=0.04)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("entered", [{}, {"rating": 3.2}])
 def test_baseline_rating_is_steady_with_a_review_programme(entered):
     reviews = {"reviews": REVIEWS["reviews"] | entered}

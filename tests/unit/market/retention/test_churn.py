@@ -183,6 +183,7 @@ def test_extra_churn_is_attributed_to_the_option():
     assert_allclose(branch, [5 / 6 * np.log(3) / np.log(6), 0, 0])
 
 
+@pytest.mark.slow
 def test_sampled_churn_matches_its_probabilities():
     state, months = make_population(), 20
     count, expected = np.zeros(len(BASE_REASONS)), np.zeros(len(BASE_REASONS))

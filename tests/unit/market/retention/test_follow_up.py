@@ -37,6 +37,7 @@ def total(result, metric, scope="all", name=""):
     return sum(month.values[scope, name, metric] for month in result.months)
 
 
+@pytest.mark.slow
 def test_an_effect_of_zero_changes_only_the_cost():
     today, option = project(CALL | {"follow_up": 0})
     assert total(option, "programme_cost") > 0
@@ -46,6 +47,7 @@ def test_an_effect_of_zero_changes_only_the_cost():
         )
 
 
+@pytest.mark.slow
 def test_calls_go_to_the_share_of_silent_cases_and_each_is_paid_for():
     _, everyone, some = project(CALL | {"contacted_share": 1}, CALL, months=12)
     assert total(everyone, "programme_treated") == total(everyone, "complaints", "complaint", "grumble")
@@ -55,6 +57,7 @@ def test_calls_go_to_the_share_of_silent_cases_and_each_is_paid_for():
     assert total(some, "programme_cost") == 8 * calls
 
 
+@pytest.mark.slow
 def test_calls_keep_to_their_segments_and_months():
     everyone = CALL | {"contacted_share": 1}
     dates = {"from": "2027-02-01", "until": "2027-03-31"}
@@ -66,6 +69,7 @@ def test_calls_keep_to_their_segments_and_months():
     assert [month.follow_up_calls > 0 for month in dated.months] == [False, True, True, False, False, False]
 
 
+@pytest.mark.slow
 def test_stories_stay_told_and_more_forgiveness_keeps_more_customers():
     steps = [(0.5, 0.3), (0.5, 0.6), (0.5, 1), (0.75, 1), (1, 1)]
     results = project(*({"follow_up": effect, "contacted_share": share} for effect, share in steps))
@@ -96,6 +100,7 @@ def test_a_call_undoes_its_share_of_the_case_and_no_more(share):
         assert found == pytest.approx(usual + share * is_silent * (start - usual))
 
 
+@pytest.mark.slow
 def test_full_forgiveness_gains_less_than_preventing_the_cases(monkeypatch):
     today, forgiven = project({"follow_up": 1})
     simulate_visits = month_module.simulate_visits

@@ -36,6 +36,7 @@ def value(run, metric, option="Today", **where):
     ].mean()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "rule"),
     [
@@ -52,6 +53,7 @@ def test_rules_that_restate_the_built_in_ones_change_nothing(name, rule):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("once_without_long_horizon")
 def test_options_share_random_numbers_and_have_their_own_memory():
     run, plain = simulate(town(TWINS), rules=Sceptics()), simulate(town())
@@ -60,6 +62,7 @@ def test_options_share_random_numbers_and_have_their_own_memory():
     assert 0.3 < value(run, "told_good") / value(plain, "told_good") < 0.65
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hazard", [0, 1e-5, 0.3, 2])
 def test_a_custom_hazard_is_neither_rescaled_nor_bounded(hazard):
     changes = {"behaviour.churn.died": 0, "behaviour.churn.moved": 0, "behaviour.churn.annual_rate": 0.1}
@@ -69,16 +72,19 @@ def test_a_custom_hazard_is_neither_rescaled_nor_bounded(hazard):
     )
 
 
+@pytest.mark.slow
 def test_the_baseline_stays_steady_under_a_high_custom_hazard():
     run = simulate(town(customers=700, months=12), rules=with_rule("churn_hazard", lambda _: 0.6))
     assert value(run, "customers_end") == pytest.approx(700, rel=0.05)
 
 
+@pytest.mark.slow
 def test_a_custom_model_replaces_the_model_none():
     run = simulate(town(word_of_mouth={"model": "none"}), rules=Sceptics())
     assert value(run, "told_good") > 0
 
 
+@pytest.mark.slow
 def test_retold_stories_come_back_next_month():
     def spread(month):
         assert (month.stories.depth > 0).any() == (month.number > 0)

@@ -61,6 +61,7 @@ def test_a_grave_event_loses_customers_under_its_own_reason(model):
     assert run.metrics.filter(name="bad_news")["option"].unique().to_list() == ["Grave"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("effect", [0, 0.8, 1.6])
 def test_the_share_of_switchers_due_to_news_follows_from_the_shock_alone(effect):
     settings = {
@@ -76,6 +77,7 @@ def test_the_share_of_switchers_due_to_news_follows_from_the_shock_alone(effect)
     )
 
 
+@pytest.mark.slow
 def test_retold_news_shocks_later_listeners_and_good_or_rival_news_loses_nobody():
     options = {
         "Today": {},
@@ -91,6 +93,7 @@ def test_retold_news_shocks_later_listeners_and_good_or_rival_news_loses_nobody(
         assert read(run, name, "customers_end") > read(run, "Today", "customers_end")
 
 
+@pytest.mark.slow
 def test_leavers_are_labelled_and_only_mild_events_are_noted():
     apology = {"market.events.Apology": LEAK | {"story": "good", "reach": 5}}
     run = simulate(town({"Today": {}, "Grave": leak(reach=400, severity=1) | apology}, churn_per_year=0.5))

@@ -47,6 +47,7 @@ def test_visits_without_importance_count_as_1_when_merged():
     assert Visits.together([make_visits([0, 2], [0.5, 0.5]), claims]).importance.tolist() == [1, 3, 1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed"])
 def test_an_option_changes_how_much_our_customers_tell(model):
     quiet = {f"segments.{name}.talkativeness": 0 for name in ("young", "old")}
@@ -56,12 +57,14 @@ def test_an_option_changes_how_much_our_customers_tell(model):
     assert told["Quiet"] == 0 < 2 * told["Today"] < told["Important"]
 
 
+@pytest.mark.slow
 def test_a_silent_segment_tells_and_retells_nothing_at_any_bank():
     settings = {"set": {"segments.old.talkativeness": 0, "segments.young.talkativeness": 0}}
     run = simulate(town({"Today": {}, "Video": VIDEO}, settings=settings))
     assert run.stories["sender"].unique().to_list() == [None]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("score", [{}, {"score": {"mean": 0, "sd": 0.5}}])
 def test_a_need_is_as_important_at_a_rival_without_a_map(score):
     rivals = {"Rival": {"share": 0.65, **score}}

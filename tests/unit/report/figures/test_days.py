@@ -30,6 +30,7 @@ def busy() -> Run:
     return run(make_journey(BUSY), replications=2, jobs=1)
 
 
+@pytest.mark.slow
 def test_figure_accepts_pandas_tables(two: pl.DataFrame) -> None:
     lines = [wait_by_time(table, "counter").axes[0].get_lines() for table in (two, two.to_pandas())]
     for of_polars, of_pandas in zip(*lines, strict=True):
@@ -48,6 +49,7 @@ def test_lines_show_the_mean_wait_per_slot(two: pl.DataFrame) -> None:
     assert np.asarray(today.get_xdata())[0] == 570
 
 
+@pytest.mark.slow
 def test_time_until_a_callback_is_not_plotted_as_waiting(two: pl.DataFrame) -> None:
     called_back = two.with_columns(callback_wait_min=(pl.col("started_min") - pl.col("joined_min")) / 2)
     whole, halved = (wait_by_time(table, "counter").axes[0].get_lines()[0] for table in (two, called_back))
@@ -77,6 +79,7 @@ def test_hourly_waits_show_mean_and_90th_percentile(two: pl.DataFrame) -> None:
     assert 600 < mean.get_xdata()[1] < 660
 
 
+@pytest.mark.slow
 def test_queue_length_quantiles_cover_all_days(two: pl.DataFrame) -> None:
     """Recount the queue directly at one instant on each day of one option."""
     figure = queue_lengths_by_time(two, "line", every_min=10)
@@ -109,6 +112,7 @@ def test_customer_is_not_counted_at_the_instant_of_leaving(two: pl.DataFrame) ->
     }  # fmt: skip
 
 
+@pytest.mark.slow
 def test_queue_carries_over_midnight(two: pl.DataFrame) -> None:
     """Customers arrive at 23:50 and at 00:05 the next day, and both wait until 00:20."""
     rows = two.head(2).with_columns(
@@ -124,6 +128,7 @@ def test_queue_carries_over_midnight(two: pl.DataFrame) -> None:
     assert figure.axes[0].get_lines()[0].get_xdata().max() == 1440
 
 
+@pytest.mark.slow
 def test_days_with_an_empty_queue_are_included(two: pl.DataFrame) -> None:
     """The second queue is empty on most days, so its median length is 0."""
     today = two.filter(pl.col("option") == "Today")
@@ -134,6 +139,7 @@ def test_days_with_an_empty_queue_are_included(two: pl.DataFrame) -> None:
     assert figure.axes[0].collections[0].get_paths()[0].vertices[:, 1].any()
 
 
+@pytest.mark.slow
 def test_heatmap_matches_the_utilisation_metric(busy: Run) -> None:
     """Compare the last column with the metric computed by the engine."""
     figure = utilisation_by_hour(busy.steps, busy.rosters)

@@ -103,6 +103,7 @@ def test_one_replication_is_drawn_without_intervals(name: str, busy: Run) -> Non
     assert not [text for text in list_texts(figure) if "nan" in text or "None" in text]
 
 
+@pytest.mark.slow
 def test_dollar_signs_are_not_parsed_as_maths() -> None:
     figure = report.churn_by_reason(make_summary((LONG[3], "Today")))
     assert not find_layout_faults(figure)
@@ -111,6 +112,7 @@ def test_dollar_signs_are_not_parsed_as_maths() -> None:
     assert (text.get_text(), text.get_parse_math()) == (LONG[3], False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_own_axes", [False, True])
 def test_names_are_never_sent_to_latex(has_own_axes: bool) -> None:
     with rc_context({"text.usetex": True}):
@@ -120,6 +122,7 @@ def test_names_are_never_sent_to_latex(has_own_axes: bool) -> None:
         assert not [text for text in figure.findobj(Text) if text.get_text() and text.get_usetex()]
 
 
+@pytest.mark.slow
 def test_layout_check_detects_faults() -> None:
     """Test the check itself with one overlapping label and one outside the figure."""
     figure = report.churn_by_reason(make_summary())
@@ -161,6 +164,7 @@ def test_empty_summary_is_rejected() -> None:
         report.emotion_curve(make_summary().filter(pl.lit(value=False)), WALK)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("known", [True, False], ids=["known", "installed since"])
 def test_chinese_names_have_glyphs(chinese_font, monkeypatch: pytest.MonkeyPatch, known: bool) -> None:
     """Glyphs are found even if the font was installed after Matplotlib cached its font list."""

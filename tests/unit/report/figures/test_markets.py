@@ -49,6 +49,7 @@ def monthly(scope: str, name: str, metric: str, option: str) -> pl.DataFrame:
     return make_summary().filter(wanted & (pl.col("option") == option) & (pl.col("month") > 0))
 
 
+@pytest.mark.slow
 def test_word_of_mouth_is_plotted_by_month() -> None:
     for axes, metric in zip(told_by_month(make_summary()).axes, ("told_good", "told_bad"), strict=True):
         for line, option in zip(axes.get_lines(), TWO, strict=True):
@@ -70,6 +71,7 @@ def test_each_loyalty_tier_has_a_panel() -> None:
     assert last.get_ydata().tolist() == monthly("rung", "at_risk", "customers", "More")["mean"].to_list()
 
 
+@pytest.mark.slow
 def test_churn_reasons_are_sorted_by_size() -> None:
     figure = churn_by_reason(make_summary())
     (axes,) = figure.axes
@@ -82,6 +84,7 @@ def test_churn_reasons_are_sorted_by_size() -> None:
     assert set(list_texts(figure)) >= {*TWO}
 
 
+@pytest.mark.slow
 def test_flows_are_read_from_row_to_column() -> None:
     figure = bank_flows(make_summary())
     shown = np.ma.filled(figure.axes[0].images[0].get_array(), np.nan)
@@ -110,6 +113,7 @@ def test_differences_use_the_units_of_the_tables() -> None:
     assert value.get_xlabel().replace("\n", " ") == "annual net value, thousand CNY"
 
 
+@pytest.mark.slow
 def test_money_panels_share_one_unit() -> None:
     differences = make_differences(("Today", "More", "Most"))
     money = differences.filter(pl.col("metric") == "net_value_per_year").with_columns(
@@ -133,6 +137,7 @@ def test_single_replication_has_no_error_bars() -> None:
     assert sorted(markers) == ["None", "o"]  # the line at 0, and the dot
 
 
+@pytest.mark.slow
 def test_default_panels_are_the_headline_metrics() -> None:
     figure = option_differences(make_differences())
     assert len(figure.axes) == 5
@@ -189,6 +194,7 @@ def test_retention_is_plotted_against_staff_cost() -> None:
         retention_against_staffing(free)
 
 
+@pytest.mark.slow
 def test_tornado_is_sorted_by_effect_size() -> None:
     table = make_sensitivity(("a", "b", "c"))
     (axes,) = tornado(table.reverse(), "retained_fraction").axes

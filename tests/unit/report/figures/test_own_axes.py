@@ -59,6 +59,7 @@ def test_run_and_its_table_give_the_same_lines(run):
     assert len(of_run.get_legend().get_texts()) == len(of_run.lines) == 2
 
 
+@pytest.mark.slow
 def test_run_supplies_currency_and_baseline():
     run = simulate(town(OPTIONS, settings={"baseline": [*OPTIONS][1], "set": {"currency": "CNY"}}))
     (axes,) = report.gains_by_world(run, ax=Figure().subplots()).axes

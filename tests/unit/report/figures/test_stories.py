@@ -22,6 +22,7 @@ def run():
     return simulate(town({"Today": {}, "Viral": VIDEO}, replications=3))
 
 
+@pytest.mark.slow
 def test_spread_maps_count_all_recipients(run):
     figure = report.story_spread(run)
     assert figure.get_suptitle() == "How the story “Video” spreads (Viral)"
@@ -67,6 +68,7 @@ def test_layout_keeps_communities_together():
     assert np.linalg.norm(points[source] - points[target], axis=1).mean() < 0.65
 
 
+@pytest.mark.slow
 def test_retention_curves_run_from_one_to_the_retained_fraction(run):
     stored = run.summary.filter(metric="retained_fraction", month=0)
     for axes, name in zip(report.retention_curve(run).axes, ["", "young", "old"], strict=True):

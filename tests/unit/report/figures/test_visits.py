@@ -46,6 +46,7 @@ def test_touchpoint_without_a_score_is_omitted() -> None:
         emotion_curve(summary.with_columns(mean=pl.lit(None, dtype=pl.Float64)), WALK)
 
 
+@pytest.mark.slow
 def test_scores_are_averaged_by_wait_bin(busy: Run) -> None:
     figure = wait_against_score(busy.visits)
     line = figure.axes[0].get_lines()[0]
@@ -67,6 +68,7 @@ def test_visits_without_waits_give_a_single_point(busy: Run) -> None:
         wait_against_score(busy.visits.with_columns(score=pl.lit(float("nan"))))
 
 
+@pytest.mark.slow
 def test_boxes_show_the_share_of_visits_at_each_step(busy: Run) -> None:
     figure = outcome_flows(busy.steps)
     visits = busy.visits.height
@@ -78,6 +80,7 @@ def test_boxes_show_the_share_of_visits_at_each_step(busy: Run) -> None:
     assert f"machine {machine:.0%}" in list_texts(figure)
 
 
+@pytest.mark.slow
 def test_exit_stubs_sum_to_all_visits(busy: Run) -> None:
     """Every visit exits once, either with an outcome or beyond the steps shown."""
     stubs = [box for box in _rectangles(outcome_flows(busy.steps)) if box.get_x() % 1 > 0.5]
@@ -88,6 +91,7 @@ def test_exit_stubs_sum_to_all_visits(busy: Run) -> None:
     assert sum(box.get_height() for box in hatched) == pytest.approx(gave_up - late / busy.visits.height)
 
 
+@pytest.mark.slow
 def test_flows_show_the_selected_option(busy: Run) -> None:
     both = renamed(busy.steps, TWO)
     assert "Routes through a visit: More" in list_texts(outcome_flows(both, "More"))

@@ -81,6 +81,7 @@ def test_first_page_has_a_picture_and_a_table(chinese):
         assert sum(is_right) == ahead
 
 
+@pytest.mark.slow
 def test_chinese_report_never_calls_the_baseline_today():
     page = render_report(make_run(OPTIONS, PAYS, months=12), "zh")
     for code in page.iter("code"):
@@ -103,6 +104,7 @@ def test_description_replaces_a_change_that_has_no_words(change):
     assert summary.changes == "Sort it out at once."
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("months", [0, 12])
 def test_first_page_always_says_who_or_what_is_satisfied(months):
     (first,) = texts(render_first_page(make_run(OPTIONS, PAYS, months=months)), ".")
@@ -129,6 +131,7 @@ def test_a_long_headline_leaves_the_changes_to_the_list_below():
     assert "99" in page.options[0].changes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_picture_and_summary_agree_for_a_market(language):
     run = make_run(OPTIONS, PAYS, months=12, replications=16)
@@ -154,6 +157,7 @@ def test_baseline_is_kept_if_nothing_pays_off():
     assert texts(page, "header/h1") == ["Keep Today"]
 
 
+@pytest.mark.slow
 def test_option_names_can_contain_braces():
     page = render_first_page(
         make_run("  '{Today}': {}\n  '{Fifth}': {}\n", {"{Fifth}": {"worth_3_years": (1e5, 1)}}, months=12)
@@ -192,6 +196,7 @@ def test_run_without_options_has_a_table_and_no_picture():
     assert read_table(page)[""] == ["Today"]
 
 
+@pytest.mark.slow
 def test_chinese_summary_names_each_option_once():
     page = render_report(make_run(OPTIONS, PAYS, months=12), "zh")
     summary = texts(page, ".//ul[@class='answers']/li")[0]
@@ -199,6 +204,7 @@ def test_chinese_summary_names_each_option_once():
     assert texts(page, ".//ul[@class='answers']/li/strong")[0].startswith("Fifth teller（")
 
 
+@pytest.mark.slow
 def test_a_long_page_drops_its_spare_rows(monkeypatch):
     run = make_run(OPTIONS, PAYS, months=12)
     monkeypatch.setattr("journeysim.report.html.first_page._PAGE_LINES", 0)
@@ -208,6 +214,7 @@ def test_a_long_page_drops_its_spare_rows(monkeypatch):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
@@ -228,6 +235,7 @@ def test_free_option_that_gains_customers_and_loses_money_is_explained(changes, 
     assert row.explanation == reason
 
 
+@pytest.mark.slow
 def test_contact_reduction_is_ranked_by_contacts_per_case():
     """The option with the fewest contacts comes first, although another has a higher service level."""
 
@@ -304,6 +312,7 @@ def test_next_steps_are_in_the_appendix_and_have_no_commands(replications, numbe
         assert (words in back) == (language == "en")
 
 
+@pytest.mark.slow
 def test_workbook_next_steps_are_given_without_commands(tmp_path):
     run = make_run(OPTIONS, PAYS, months=12, worlds={"leaving": [0.1] * 10})
     sheet = CalamineWorkbook.from_path(write_workbook(run, tmp_path / "run.xlsx")).get_sheet_by_index(

@@ -160,6 +160,7 @@ def find_answer_section(page: str) -> Element:
     return section_of(page, "answer")
 
 
+@pytest.mark.slow
 def test_report_repeats_the_answer_for_every_option(reports: Reports) -> None:
     result, page = reports("options")
     section = find_answer_section(page)
@@ -182,6 +183,7 @@ def test_option_names_are_escaped(reports: Reports) -> None:
     assert rows[3][2].split() == ["staff.tellers.count:", "3", "→", "5", "costs", "1,000", "a", "year"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["options", "market", "observed"])
 def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path: Path) -> None:
     result, page = reports(kind)
@@ -205,6 +207,7 @@ def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path:
     assert all(cell in printed for row in rows for cell in row[1:])
 
 
+@pytest.mark.slow
 def test_report_is_deterministic(reports: Reports, tmp_path: Path) -> None:
     result, _ = reports("options")  # a slow test may have built the page, with the system's fonts
     path = write_report(result, tmp_path / "report.html")
@@ -212,6 +215,7 @@ def test_report_is_deterministic(reports: Reports, tmp_path: Path) -> None:
     assert [file.name for file in tmp_path.iterdir()] == ["report.html"]
 
 
+@pytest.mark.slow
 def test_large_grid_tabulates_all_options_and_plots_the_extremes(reports: Reports) -> None:
     result, page = reports("grid")
     tree = parsed(page)
@@ -273,6 +277,7 @@ def test_market_report_says_how_amounts_are_annualised(reports: Reports) -> None
     assert "multiplied by 12/5" in text_of(find_answer_section(reports("market")[1]))
 
 
+@pytest.mark.slow
 def test_warnings_omit_local_file_paths(tmp_path: Path) -> None:
     crowded = small_scenario("days: 1\nreplications: 1\nset: {staff.tellers.count: 1}\n")
     (tmp_path / "crowded.yaml").write_text(crowded)
@@ -281,6 +286,7 @@ def test_warnings_omit_local_file_paths(tmp_path: Path) -> None:
     assert str(tmp_path) not in page
 
 
+@pytest.mark.slow
 def test_branch_report_lists_only_experience_parameters(reports: Reports) -> None:
     of_visits, of_market = (tables(parsed(reports(kind)[1])) for kind in ("options", "market"))
     all_constants = "All behaviour parameters used in this run"
@@ -313,6 +319,7 @@ def test_reopened_run_gives_the_same_report(reports: Reports) -> None:
     assert source.sub("", report_html(open_run(market.folder))) == source.sub("", page)
 
 
+@pytest.mark.slow
 def test_embedded_scenario_reproduces_the_run(reports: Reports, tmp_path: Path) -> None:
     result, page = reports("options")
     command, scenario = ("".join(element.itertext()) for element in parsed(page).iter("pre"))

@@ -43,6 +43,7 @@ def test_transferred_asterisk_calls_count_as_answered(tmp_path: Path, word: str)
     assert read(path) == (*truth(came)[:4], 1, 2)
 
 
+@pytest.mark.slow
 def test_unclosed_quote_is_read_as_text(tmp_path: Path) -> None:
     served = filter(came, visits())
     rows = [[*plain(visit), ('"' if at == 2 else "") + 2000 * "x"] for at, visit in enumerate(served)]
@@ -66,6 +67,7 @@ def test_row_with_a_timestamp_is_not_a_header(tmp_path: Path) -> None:
     assert read_step_log([path]).rows["start"].sort().to_list() == sorted(row[2] for row in rows)
 
 
+@pytest.mark.slow
 def test_korean_dates_and_am_pm_markers_are_read(tmp_path: Path) -> None:
     def korean(moment: object) -> str:
         part = "오전" if f"{moment:%p}" == "AM" else "오후"
@@ -97,6 +99,7 @@ def test_service_of_unknown_duration_counts_as_served(tmp_path: Path, agent: boo
     assert log.tickets["wait_s"].null_count() == sum(row[3] is None for row in rows)
 
 
+@pytest.mark.slow
 def test_ticket_without_service_or_agent_is_abandoned(tmp_path: Path) -> None:
     rows = [
         [v.number, v.need, v.arrived, v.wait.seconds, v.service.seconds or None, v.server if v.came else None]
@@ -105,6 +108,7 @@ def test_ticket_without_service_or_agent_is_abandoned(tmp_path: Path) -> None:
     assert read(write(tmp_path / "log.csv", "id,need,start_time,wait_sec,talk_sec,agent", rows)) == truth()
 
 
+@pytest.mark.slow
 def test_hold_duration_is_not_the_server_column(tmp_path: Path) -> None:
     head = "ContactId,Queue.Name,Queue.EnqueueTimestamp,Agent.ConnectedToAgentTimestamp,DisconnectTimestamp"
     rows = [[*plain(visit)[:5], visit.arrived.minute // 20 * 30, f"T{visit.server}"] for visit in visits()]
@@ -118,6 +122,7 @@ def test_booking_time_is_not_the_arrival_time(tmp_path: Path) -> None:
     assert log.tickets["arrived"].to_list() == [visit.arrived for visit in visits()]
 
 
+@pytest.mark.slow
 def test_earliest_of_three_times_is_the_arrival_whatever_its_name(tmp_path: Path) -> None:
     """A time without seconds could be a duration, but here it forms a sequence with the other times."""
     served = [visit for visit in visits() if visit.came]
@@ -170,6 +175,7 @@ def test_column_roles_are_inferred_from_values(
     assert read(write(tmp_path / "log.csv", ",".join("ABCDEF"[: len(rows[0])]), rows))[:4] == truth(came)[:4]
 
 
+@pytest.mark.slow
 def test_hint_for_unnamed_columns_works(tmp_path: Path) -> None:
     """With almost no waiting, the values alone do not determine the column roles."""
     rows = []
@@ -266,6 +272,7 @@ def test_quiet_branch_uses_the_column_roles_of_its_file(tmp_path: Path) -> None:
     assert found["Lugo"] == (len(served), 0, *truth(came)[2:])
 
 
+@pytest.mark.slow
 def test_custom_column_names_apply_only_to_files_that_have_them(tmp_path: Path) -> None:
     """Names come from arguments or from the column names file, and do not affect other files."""
     (tmp_path / "records").mkdir()
@@ -277,6 +284,7 @@ def test_custom_column_names_apply_only_to_files_that_have_them(tmp_path: Path) 
     assert exports(tmp_path, arrived="Wann") == {"garton": truth(came), "kelby": truth(came)}
 
 
+@pytest.mark.slow
 def test_assigned_column_can_be_in_only_one_file(tmp_path: Path) -> None:
     served = [visit for visit in visits() if visit.came]
     first = write(tmp_path / "a.csv", HEAD, map(plain, served[:50]))
@@ -287,6 +295,7 @@ def test_assigned_column_can_be_in_only_one_file(tmp_path: Path) -> None:
         read_log([first, second], columns={"arrived": "When"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("other", "ids"), [("Note", 0), ("票号", 20)])
 def test_a_column_that_repeats_all_day_is_no_ticket_number(tmp_path: Path, other: str, ids: int) -> None:
     rows = [[n % 2, f"A{n}", *(f"2027-03-01 09:{2 * n + at:02}" for at in range(3))] for n in range(20)]

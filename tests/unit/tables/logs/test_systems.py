@@ -387,6 +387,7 @@ def test_event_rows_are_merged_into_tickets(tmp_path: Path) -> None:
     assert read(write(tmp_path / "queue_log.csv", None, lines, "|")) == truth()
 
 
+@pytest.mark.slow
 def test_call_legs_are_merged_into_calls(tmp_path: Path) -> None:
     none = timedelta()
     legs = [[visits()[0].arrived, "out", "555", "Outbound", "Answered", none, timedelta(minutes=3)]]
@@ -426,6 +427,7 @@ def test_unnamed_timestamps_are_identified_from_service_order(tmp_path: Path) ->
     assert read(write(tmp_path / "log.csv", "a,b,c,d", rows))[:4] == truth(lambda visit: visit.came)[:4]
 
 
+@pytest.mark.slow
 def test_zero_length_services_are_no_shows_however_frequent(tmp_path: Path) -> None:
     log = [v for number, v in enumerate(visits()) if not v.came or number % 4 == 0]
     rows = [[v.number, v.need, v.server, v.arrived, v.called, v.ended if v.came else v.called] for v in log]
@@ -434,6 +436,7 @@ def test_zero_length_services_are_no_shows_however_frequent(tmp_path: Path) -> N
     assert found[3] == 8 > 0.2 * len(log)
 
 
+@pytest.mark.slow
 def test_customers_still_present_at_export_have_not_abandoned(tmp_path: Path) -> None:
     rows = [[v.number, v.need, v.server, v.arrived, v.called, v.ended, "已完成"] for v in visits() if v.came]
     last = max(v.ended for v in visits())
@@ -442,6 +445,7 @@ def test_customers_still_present_at_export_have_not_abandoned(tmp_path: Path) ->
     assert read(path) == truth(lambda visit: visit.came)
 
 
+@pytest.mark.slow
 def test_recalled_ticket_waits_until_the_last_call(tmp_path: Path) -> None:
     rows = []
     for v in visits():
@@ -455,6 +459,7 @@ def test_recalled_ticket_waits_until_the_last_call(tmp_path: Path) -> None:
     assert read(path) == truth()
 
 
+@pytest.mark.slow
 def test_repeated_headers_subtotals_and_unanswered_legs_are_handled(tmp_path: Path) -> None:
     head = "Session - Sequence No,Call Start Time,Call End Time,Agent Name,Queue,Queue Time,Talk Time"
     rows: list[Sequence[Any]] = []
@@ -473,6 +478,7 @@ def test_repeated_headers_subtotals_and_unanswered_legs_are_handled(tmp_path: Pa
     assert found[:1] + found[2:] == expected[:1] + expected[2:]
 
 
+@pytest.mark.slow
 def test_end_of_day_closure_is_not_the_abandonment_time(tmp_path: Path) -> None:
     def closed(visit: Visit) -> datetime:
         return visit.ended if visit.came else visit.ended.replace(hour=18, minute=0, second=0)
@@ -485,6 +491,7 @@ def test_end_of_day_closure_is_not_the_abandonment_time(tmp_path: Path) -> None:
     assert any("closed at the same time of day" in found.rule for found in log.quality)
 
 
+@pytest.mark.slow
 def test_waits_are_inferred_from_check_in_and_check_out_times(tmp_path: Path) -> None:
     """This file's wait column holds the total time in the branch, in minutes."""
 
@@ -571,6 +578,7 @@ def test_custom_column_names_take_precedence(tmp_path: Path) -> None:
             read(path)
 
 
+@pytest.mark.slow
 def test_custom_status_words_take_precedence(tmp_path: Path) -> None:
     """By default, the timestamps imply that all were served and "cancelled" means not served."""
     rows = [[v.arrived, v.called, v.ended, "cancelled" if v.came else "verfallen"] for v in visits()]
@@ -582,6 +590,7 @@ def test_custom_status_words_take_precedence(tmp_path: Path) -> None:
     assert len(read_log(path).tickets) == 92
 
 
+@pytest.mark.slow
 def test_wrap_up_time_is_recognised_by_name(tmp_path: Path) -> None:
     head, row = PHONES["call time as a duration, with separate ring time"]
     log = read_log(write(tmp_path / "log.csv", head, map(row, visits())))
@@ -629,6 +638,7 @@ def test_workbook_can_have_a_sheet_per_day(tmp_path: Path, file: str, sheet: str
     assert log.tickets["arrived"].to_list() == [v.arrived for v in visits()]
 
 
+@pytest.mark.slow
 def test_one_file_per_day_and_one_sheet_per_branch(tmp_path: Path) -> None:
     head = "Ticket,Service,Counter,Issued,Called,Finished,Status"
     files = []
