@@ -180,7 +180,7 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     shown = _describe_sample(run, sample)
     return scene | {
         "context": " · ".join(filter(None, [content.context, content.money])),
-        "headline": _("On average, {finding}").format(finding=content.headline),
+        "headline": _("On average, {finding}").format(finding=content.change or content.headline),
         "shown": shown,
         "note": join_sentences(
             [shown, *_describe_basis(sample), *content.explain_times(), *describe_replay(run)]

@@ -15,7 +15,7 @@ from journeysim.journey.yaml.document import Document
 from journeysim.language import _, capitalise, get_language, gettext_noop, join_sentences
 from journeysim.report.drawing import build_slide
 from journeysim.report.drawing.formats import ShownValue
-from journeysim.report.drawing.slide.content import SlideContent
+from journeysim.report.drawing.slide.story import SlideContent
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.teach.guesses import write_guesses
 from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile

@@ -277,6 +277,8 @@ class Drawing:
         )
 
 
+NOTE_COLOURS = ("#EEF1F4", "#FFF4C2", "#FDE3D8", "#DFF1DA")
+"""The fills of actions, thoughts, pain points and opportunities."""
 POINTS_PER_INCH = 72
 LINE_HEIGHT = 1.32
 """Line height as a multiple of the font size: the full height of DejaVu and Noto, plus a small margin."""

@@ -76,14 +76,22 @@ def _build_content(run: Run) -> SlideContent | None:
 
 
 def _tabulate_steps(content: SlideContent) -> DataTable:
-    rows = tuple(
+    """Return the picture's figures, without the queues that are too short for a stripe."""
+    stretches = [
+        each for stop in content.stops for each in stop.stretches if each is stop.main or stop.shows_queue
+    ]
+    rows = [
         (
-            capitalise(column.name) if column.is_wait else column.title,
-            " + ".join(str(each) for each in (cell.duration_min, cell.queue_min) if each),
-            str(cell.dissatisfied),
-            _(", ").join(f"{each.share} {each.label}" for each in cell.exits) or "–",
+            capitalise(each.column.name) if each.column.is_wait else each.column.title,
+            " + ".join(str(time) for time in (each.cells[-1].duration_min, each.cells[-1].queue_min) if time),
+            " → ".join(dict.fromkeys(f"{100 * level:.0f}" for level in each.levels)),
+            _(", ").join(f"{way.share} {way.label}" for way in each.cells[-1].exits) or "–",
         )
-        for column, cell in zip(content.columns, content.bands[-1].cells, strict=True)
+        for each in stretches
+    ]
+    satisfied = " → ".join(map(str, dict.fromkeys(content.satisfied)))
+    end = content.columns[-1].title, str(content.bands[-1].cells[-1].duration_min), satisfied, "–"
+    head = (_("step"), _("time"), _("satisfied so far, of 100"), _("lost, of 100"))
+    return DataTable(
+        content.context, head, (*rows, end), (capitalise(content.money),) if content.money else ()
     )
-    head = (_("step"), _("time"), _("dissatisfied"), _("lost, of 100"))
-    return DataTable(content.context, head, rows, (capitalise(content.money),) if content.money else ())

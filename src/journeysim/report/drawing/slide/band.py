@@ -22,7 +22,7 @@ from journeysim.report.drawing.shapes import (
     measure_text,
     outline_box,
 )
-from journeysim.report.drawing.slide.content import Band, Cell, Column, Exit, SlideContent
+from journeysim.report.drawing.slide.content import Band, Cell, Column, Exit
 from journeysim.report.drawing.slide.labels import (
     MIN_FONT_SIZE,
     Room,
@@ -32,6 +32,7 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
+from journeysim.report.drawing.slide.story import SlideContent
 from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR, Tone
 from journeysim.utils.units import FloatArray
 

@@ -24,7 +24,7 @@ from journeysim.report.drawing.shapes import (
     place_text,
     wrap_to_width,
 )
-from journeysim.report.drawing.slide.content import Column, SlideContent
+from journeysim.report.drawing.slide.content import Column
 from journeysim.report.drawing.slide.labels import (
     GAP,
     MIN_FONT_SIZE,
@@ -33,6 +33,7 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
+from journeysim.report.drawing.slide.story import SlideContent
 
 WAIT_COLOUR, _WORST_COLOUR, _FOCUS_COLOUR, _STAGE_COLOUR = "#F5F3EC", "#FCECE7", "#ECEFF3", "#33475B"
 _CAPTION_HEIGHT, _MAX_NAMED_COLUMNS = 0.19, 12

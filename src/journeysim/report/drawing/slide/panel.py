@@ -1,0 +1,86 @@
+"""Layout of the panel that ends a slide in a market, with word of mouth and the customers who leave."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from journeysim.language import _
+from journeysim.report.drawing.shapes import (
+    TONE_INKS,
+    Align,
+    Box,
+    Font,
+    Outline,
+    Shape,
+    TextRole,
+    centre_text,
+    compute_line_height,
+    measure_text,
+    outline_box,
+    place_text,
+    wrap_to_width,
+)
+from journeysim.report.drawing.slide.grid import (
+    BAR,
+    LIGHT,
+    RULE,
+    build_arrow,
+)
+from journeysim.report.drawing.slide.icons import build_icon
+from journeysim.report.drawing.slide.labels import (
+    choose_font,
+)
+from journeysim.report.drawing.slide.outlook import Consequence, Outlook
+from journeysim.report.drawing.slide.story import SlideContent
+from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, GOOD_COLOUR, OPTION_COLOUR
+
+
+def lay_out_outlook(content: SlideContent, outlook: Outlook, area: Box) -> Iterator[Shape]:
+    """Yield the panel of word of mouth and of the customers who leave."""
+    yield outline_box(area, LIGHT, radius=0.05)
+    yield from build_arrow(_("Afterwards"), area.x, area.right, area.y, tip=0.0)
+    yield centre_text(outlook.population, Font(9), (area.middle, area.y + BAR + 0.16), TextRole.FAINT)
+    top, left, width = area.y + BAR + 0.32, area.x + 0.1, area.width - 0.2
+    is_uncertain = any(each.is_uncertain for each in outlook.figures)
+    height = (area.bottom - top - 0.2 * is_uncertain) / len(outlook.figures)
+    for number, each in enumerate(outlook.figures):
+        y = top + number * height
+        yield Outline(((left, y), (left + width, y)), stroke=RULE, width=0.8)
+        yield from _lay_out_consequence(content, each, Box(left, y, width, height))
+    if is_uncertain:
+        yield centre_text(
+            _("? may be chance"), Font(8), (left, area.bottom - 0.13), TextRole.FAINT, Align.LEFT
+        )
+
+
+def _lay_out_consequence(content: SlideContent, figure: Consequence, box: Box) -> Iterator[Shape]:
+    colour, is_single = GOOD_COLOUR if figure.icon == "good" else BAD_COLOUR, len(figure.values) == 1
+    y = box.y + (box.height - (1.12 if is_single else 1.36)) / 2
+    yield from build_icon(figure.icon, (box.x + 0.16, y + 0.19), 0.32, colour)
+    font = Font(10 if box.width > 1.7 else 8, bold=True)
+    lines = wrap_to_width(figure.label, font, box.width - 0.38)
+    yield place_text(
+        lines, font, box.x + 0.4, y + 0.19 - len(lines) * compute_line_height(font) / 2, ink=TextRole.STRONG
+    )
+    y += 0.44
+    for band, value, number in zip(content.bands, figure.values, figure.texts, strict=True):
+        is_before = band is not content.bands[-1]
+        if is_before:
+            named = _("{subject}: {text}").format(subject=band.title, text=number)
+            text, tone, largest = (
+                named if measure_text(named, Font(8)) < box.width else number,
+                None,
+                Font(10),
+            )
+        else:
+            tone, largest = figure.tone, Font(24 if is_single else 20, bold=True)
+            text = number + ("?" if figure.is_uncertain else f" {tone.mark}" if tone else "")
+        font = choose_font([text], [box.width], largest, 1) or Font(8)
+        label = place_text((text,), font, box.x, y, ink=TextRole.FAINT if is_before else TONE_INKS[tone])
+        yield label
+        if not is_single or figure.icon != "leave":
+            bar = Box(box.x, label.box.bottom, box.width * value / (figure.scale or 1.0), 0.1)
+            yield outline_box(
+                bar, BASELINE_COLOUR if is_before else colour if is_single else OPTION_COLOUR, radius=0.02
+            )
+        y = label.box.bottom + 0.15

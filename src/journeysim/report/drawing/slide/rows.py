@@ -1,0 +1,185 @@
+"""Layout of the figures below a slide's curve: times, customers, losses and the back office."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from journeysim.language import _
+from journeysim.report.drawing.formats import ShownValue
+from journeysim.report.drawing.shapes import (
+    TONE_INKS,
+    Align,
+    Box,
+    Font,
+    Outline,
+    Shape,
+    StyledLines,
+    TextBlock,
+    TextRole,
+    measure_stack_height,
+    outline_box,
+    stack_texts,
+    wrap_to_width,
+)
+from journeysim.report.drawing.slide.content import Cell
+from journeysim.report.drawing.slide.grid import (
+    FEW_STOPS,
+    MARGIN,
+    RULE,
+    title_row,
+)
+from journeysim.report.drawing.slide.labels import (
+    choose_font,
+    mark_change,
+)
+from journeysim.report.drawing.slide.satisfaction import split_stop
+from journeysim.report.drawing.slide.stops import Stop
+from journeysim.report.drawing.slide.story import SlideContent
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
+
+_Entry = tuple[str, TextRole, bool]
+"""A text in a row of figures, its ink, and whether it is bold."""
+
+
+def lay_out_figures(stops: Sequence[Stop], boxes: Sequence[Box]) -> tuple[list[Shape], float]:
+    """Return the rows of times, customers and losses with their top at 0, and their height."""
+    shapes: list[Shape] = []
+    y, usual = 0.02, boxes[-1].right - boxes[0].x
+    size = 13 if len(stops) <= FEW_STOPS else 10 if usual > 1.2 * len(stops) else 8
+    for title, row in _list_figures(stops):
+        is_split = len(row) > len(stops)
+        columns = [*_split_columns(stops, boxes)] if is_split else boxes
+        stacks = [
+            [_fit(entry, size, box.width - 0.04) for entry in its]
+            for its, box in zip(row, columns, strict=True)
+        ]
+        if not any(stacks):
+            continue
+        height = max(map(measure_stack_height, stacks)) + 0.016 * size - 0.09
+        shapes.append(title_row(title, y, height))
+        for stack, box in zip(stacks, columns, strict=True):
+            top = y + (height - measure_stack_height(stack)) / 2
+            shapes += stack_texts(stack, box.middle, top, align=Align.CENTRE)
+        y += height
+        if is_split and (bars := [*_build_wait_bars(stops, columns[::2], y - 0.04)]):
+            shapes, y = [*shapes, *bars], y + 0.12 * len(stops[0].main.cells) + 0.02
+        shapes.append(Outline(((MARGIN, y), (boxes[-1].right, y)), stroke=RULE, width=0.6))
+    return shapes, y + 0.05
+
+
+def _list_figures(stops: Sequence[Stop]) -> Iterator[tuple[str, list[list[_Entry]]]]:
+    """Yield the title of each row of figures, and its entries in each column or half of one."""
+    waits, services, exits = [], [], []
+    for stop in stops:
+        cell, is_wait = stop.main.cells[-1], stop.main.column.is_wait
+        wait = cell if is_wait else stop.queue.cells[-1] if stop.queue and stop.shows_queue else None
+        waits.append(_show_time(wait, TextRole.STRONG) if wait else [])
+        waits[-1] += [_show(cell.queue_min, "+ {}")] if cell.queue_min else []
+        services.append([] if is_wait else _show_time(cell, TextRole.FAINT))
+        exits.append(
+            [
+                _show(
+                    each.share,
+                    _("{people} {leave}").format(people="{}", leave=_escape(each.label)),
+                    TextRole.WORSE if each.kind == "gave_up" else TextRole.PLAIN,
+                )
+                for stretch in stop.stretches
+                for each in stretch.cells[-1].exits
+            ]
+        )
+    if len(stops) <= FEW_STOPS:
+        yield _("Time"), [each for pair in zip(waits, services, strict=True) for each in pair]
+    else:
+        yield from ((_("Wait"), waits), (_("Service"), services))
+    if any(text != "100" for text, _ink, _is_bold in map(_show_use, stops)):
+        yield _("Get here"), [[_show_use(each)] for each in stops]
+    yield _("Drop out"), exits
+    yield _("Back office"), [[*_show_work(each)] for each in stops]
+    feelings = (each.main.column.feeling for each in stops)
+    yield (
+        _("Research"),
+        [[(_("{n} of 5").format(n=f"{n:g}"), TextRole.RESEARCH, False)] if n else [] for n in feelings],
+    )
+
+
+def _show_work(stop: Stop) -> Iterator[_Entry]:
+    """Yield the staff and times of the work behind a column, with its name if the heading lacks it."""
+    for name, detail in stop.main.cells[-1].work:
+        is_named = name != stop.main.column.title and detail
+        if text := _("{subject}: {text}").format(subject=name, text=detail) if is_named else detail:
+            yield text, TextRole.FAINT, False
+
+
+def _show_use(stop: Stop) -> _Entry:
+    """Say how many come to a column, and how often if they repeat it."""
+    cell = stop.stretches[0].cells[-1]
+    text = str(cell.reached) if cell.reached.is_changed else cell.reached.text
+    return text + f" (×{cell.times:.1f})" * (cell.times >= 1.15), TextRole.PLAIN, False
+
+
+def _show(
+    value: ShownValue, template: str = "{}", ink: TextRole = TextRole.PLAIN, *, more_is_better: bool = False
+) -> _Entry:
+    """Return a figure with its former value, if that clearly differs."""
+    tone = value.judge(more_is_better=more_is_better)
+    text = mark_change(
+        template.format(str(value).replace(" → ", "\N{NO-BREAK SPACE}→ ") if tone else value.text), tone
+    )
+    return text, TONE_INKS[tone] if tone else ink, tone is not None
+
+
+def _show_time(cell: Cell, ink: TextRole) -> list[_Entry]:
+    if not (cell.duration_min.value > 0 or cell.duration_min.before > 0):
+        return []
+    return [_show(cell.duration_min, _("{time}, rising").format(time="{}") if cell.is_rising else "{}", ink)]
+
+
+def _escape(text: str) -> str:
+    return text.replace("{", "{{").replace("}", "}}")
+
+
+def _fit(entry: _Entry, size: int, width: float) -> StyledLines:
+    """Set an entry on one line if a little smaller type allows it."""
+    text, ink, is_bold = entry
+    font = choose_font([text], [width], Font(size, is_bold), 1)
+    font = font if font and font.size >= size - 2 else Font(size - 1 if size > 8 else size, is_bold)
+    return wrap_to_width(text, font, width), font, ink
+
+
+def _split_columns(stops: Sequence[Stop], boxes: Sequence[Box]) -> Iterator[Box]:
+    """Yield the waiting part and the serving part of each column."""
+    for stop, box in zip(stops, boxes, strict=True):
+        border = box.right if stop.main.column.is_wait else split_stop(stop, box)[0]
+        yield from (Box(box.x, 0, border - box.x, 0), Box(border, 0, box.right - border, 0))
+
+
+def _build_wait_bars(stops: Sequence[Stop], boxes: Sequence[Box], top: float) -> Iterator[Outline]:
+    """Yield a bar for each wait and option, all on one scale."""
+    waits = [
+        (np.nan_to_num([cell.duration_min.value for cell in stop.stretches[0].cells]).tolist(), box)
+        for stop, box in zip(stops, boxes, strict=True)
+        if box.width > 0
+    ]
+    minutes_per_inch = max((max(times) / (box.width - 0.1) for times, box in waits), default=0.0)
+    for times, box in waits if minutes_per_inch else ():
+        for option, minutes in enumerate(times):
+            bar = Box(box.x + 0.05, top + 0.12 * option, minutes / minutes_per_inch, 0.09)
+            yield outline_box(bar, BASELINE_COLOUR if option < len(times) - 1 else OPTION_COLOUR, radius=0.02)
+
+
+def lay_out_totals(content: SlideContent, end: Box, bottom: float) -> list[TextBlock]:
+    """Return how many finish and how long they take, at the foot of the last column."""
+    band = content.bands[-1]
+    time = band.cells[-1].duration_min
+    text = _("{people} {leave}").format(
+        people="{}", leave=_("succeed") if band.has_successes else _("finish")
+    )
+    entries = (
+        _show(band.totals["finished"], text, more_is_better=True),
+        _show(time, "{}" if time.judge() else _("in {time}").format(time="{}")),
+    )
+    stack = [_fit(each, 11 if end.width > 1.5 else 9, end.width - 0.06) for each in entries]
+    stack.append((wrap_to_width(content.overall, Font(8), end.width - 0.4), Font(8), TextRole.FAINT))
+    return stack_texts(stack, end.middle, bottom - measure_stack_height(stack) - 0.1, align=Align.CENTRE)

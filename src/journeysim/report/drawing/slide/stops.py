@@ -1,0 +1,134 @@
+"""The curve of those who are satisfied so far, divided among the columns of a slide."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from journeysim.journey.schema.model import PHONE_CHANNELS
+from journeysim.language import _
+from journeysim.report.drawing.figures import JourneyFigures
+from journeysim.report.drawing.formats import format_per_hundred
+from journeysim.report.drawing.slide.content import Band, Cell, Column
+from journeysim.report.drawing.tally import MIN_FALL, Part, Tally, find_steepest
+from journeysim.utils.tones import WORSE, Tone
+
+
+@dataclass(frozen=True)
+class Stretch:
+    """A queue, a step or a wait between contacts. The tuples have one value for each option."""
+
+    column: Column
+    cells: tuple[Cell, ...]
+    falls: tuple[float, ...]  # the net share of all customers that becomes dissatisfied here
+    levels: tuple[float, ...]  # the share that is satisfied afterwards
+
+
+@dataclass(frozen=True)
+class Stop:
+    """One column of the slide: a step with any queue before it, or a wait between contacts."""
+
+    main: Stretch
+    queue: Stretch | None
+    shows_queue: bool  # whether the queue matters enough for a stripe
+    icon: str
+
+    @property
+    def stretches(self) -> tuple[Stretch, ...]:
+        """The stretches in order."""
+        return (self.queue, self.main) if self.queue else (self.main,)
+
+
+@dataclass(frozen=True)
+class Flag:
+    """The label of the worst point or, in a comparison, of the place where the options part."""
+
+    stretch: Stretch
+    text: str
+    tone: Tone
+
+
+def count_satisfied(band: Band) -> int:
+    """Return how many of an option's 100 customers end satisfied."""
+    return round(100 * (1 - float(np.nan_to_num(band.totals["dissatisfied"].value))))
+
+
+def find_column(columns: Sequence[Column], part: Part) -> int | None:
+    """Return the index of the column that owns a part, or None if it is left out."""
+    return next((number for number, each in enumerate(columns) if part in each.parts), None)
+
+
+def list_stretches(
+    figures: JourneyFigures, columns: Sequence[Column], bands: Sequence[Band]
+) -> list[Stretch]:
+    """List the curve's stretches in the order in which they are felt, given all columns but the end."""
+    falls = np.array([_share_falls(each, columns, figures.order) for each in figures.tallies]).T
+
+    def find_position(number: int) -> tuple[int, bool]:
+        """Put the wait to return after its step, where it is felt."""
+        column = columns[number]
+        step = find_column(columns, Part("step", column.place)) if column.is_return else None
+        return number if step is None else step, column.is_return
+
+    order = sorted(range(len(columns)), key=find_position)
+    levels = np.clip(1 - falls[order].cumsum(axis=0), 0, 1).tolist()
+    return [
+        Stretch(columns[n], tuple(band.cells[n] for band in bands), (*falls[n].tolist(),), (*level,))
+        for n, level in zip(order, levels, strict=True)
+    ]
+
+
+def _share_falls(tally: Tally, columns: Sequence[Column], order: Sequence[str]) -> list[float]:
+    """Return each column's fall, which includes that of any part after it without a column."""
+    falls = [0.0] * len(columns)
+    for part, share in tally.falls.items():
+        earlier = order[: order.index(part.place) + 1]
+        nearest = max((n for n, each in enumerate(columns) if each.place in earlier), default=0)
+        own = find_column(columns, part)
+        falls[nearest if own is None else own] += share
+    return falls
+
+
+def iter_stops(figures: JourneyFigures, stretches: Sequence[Stretch]) -> Iterator[Stop]:
+    """Yield the columns of the page, in which each queue joins its step."""
+    queue = None
+    for stretch, following in zip(stretches, [*stretches[1:], None], strict=True):
+        column = stretch.column
+        if column.kind == "queue" and following and following.column.parts[0] == Part("step", column.place):
+            queue = stretch
+            continue
+        matters = queue is not None and (
+            max(queue.falls) >= MIN_FALL or figures.weigh_wait(queue.column.parts[0]) >= 1
+        )
+        yield Stop(stretch, queue, matters, _choose_icon(figures, column))
+        queue = None
+
+
+def _choose_icon(figures: JourneyFigures, column: Column) -> str:
+    if column.is_wait:
+        return "wait"
+    journeys = (each.sample.option.journey for each in figures.tallies)
+    journey = next(each for each in journeys if column.place in each.touchpoints)
+    point = journey.touchpoints[column.place]
+    if point.channel == "app" or point.channel in PHONE_CHANNELS:
+        return "app" if point.channel == "app" else "phone"
+    kinds = {journey.staff[name].kind for name in journey.groups_serving(journey.lines_of(point))}
+    return "machine" if "machine" in kinds or point.channel == "self-service" else "staff" if kinds else "own"
+
+
+def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Sequence[Band]) -> Flag | None:
+    """Return the place where two curves clearly part, or else the worst point, if there is either."""
+    if len(bands) > 1 and (change := bands[1].totals["dissatisfied"].judge()):
+        sign = 1 if change is WORSE else -1
+        gaps = {number: sign * (each.falls[1] - each.falls[0]) for number, each in enumerate(stretches)}
+        if (number := find_steepest(gaps, figures.tallies[0].cases)) is not None:
+            before, now = (max(round(100 * each), 0) for each in stretches[number].falls)
+            text = _("{now} turn dissatisfied here instead of {before}").format(before=before, now=now)
+            return Flag(stretches[number], text, change)
+    worst = next((each for each in stretches if each.column.is_worst), None)
+    if worst is None or figures.worst is None:
+        return None
+    text = _("Worst point: {n} in 100 turn dissatisfied") if len(bands) == 1 else _("Worst point before")
+    return Flag(worst, text.format(n=format_per_hundred(figures.tallies[0].falls[figures.worst])), WORSE)
