@@ -32,16 +32,15 @@ from journeysim.report.drawing.slide.labels import (
     choose_font,
 )
 from journeysim.report.drawing.slide.stops import Stop
-from journeysim.report.drawing.slide.story import SlideContent
 
 
-def lay_out_title(content: SlideContent) -> tuple[list[Shape], float]:
+def lay_out_title(context: str, title: str, detail: str) -> tuple[list[Shape], float]:
     """Return the context, the headline and the line below it, and their bottom edge."""
     width, parts = WIDTH - 2 * MARGIN, []
     for text, largest, least, ink in (
-        (content.context, Font(10), 9, TextRole.FAINT),
-        (capitalise(content.title), Font(22, bold=True), 15, TextRole.STRONG),
-        (content.detail, Font(12), 9, TextRole.PLAIN),
+        (context, Font(10), 9, TextRole.FAINT),
+        (capitalise(title), Font(22, bold=True), 15, TextRole.STRONG),
+        (detail, Font(12), 9, TextRole.PLAIN),
     ):
         font = choose_font([text], [width], largest, 1)
         font = font if font and font.size >= least else replace(largest, size=least)
@@ -51,15 +50,9 @@ def lay_out_title(content: SlideContent) -> tuple[list[Shape], float]:
 
 
 def lay_out_headings(
-    content: SlideContent,
-    stops: Sequence[Stop],
-    boxes: Sequence[Box],
-    end: Box | None,
-    top: float,
-    *,
-    has_icons: bool,
+    stops: Sequence[Stop], boxes: Sequence[Box], top: float, *, has_icons: bool
 ) -> tuple[list[Shape], float]:
-    """Return the arrows of the stages, and each step's icon and name, and any conversations."""
+    """Return the arrows of the stages, each step's icon and name, and any conversations."""
     columns, shapes = [each.main.column for each in stops], []
     has_stages = any(each.stage != each.title for each in columns if not each.is_named)
     stages = groupby(
@@ -83,12 +76,7 @@ def lay_out_headings(
         lines = wrap_to_width(name, font, box.width - 0.05)
         shapes.append(block := place_text(lines, font, box.middle, y, align=Align.CENTRE, ink=ink))
         bottom = max(bottom, block.box.bottom)
-    if end:
-        is_visit = content.figures.is_single_visit
-        text = _("Whole visit") if is_visit else _("Whole case")
-        shapes += build_arrow(text, end.x, end.right, top, tip=0.09 * bool(content.outlook))
-    # Only to-be's conversations are shown, like its figures.
-    talks = [(stop.main.cells[-1].conversation, box) for stop, box in zip(stops, boxes, strict=True)]
+    talks = [(stop.conversation, box) for stop, box in zip(stops, boxes, strict=True)]
     if bars := [*lay_out_conversations(talks, bottom + 0.02)]:
         shapes, bottom = [*shapes, *bars], bottom + 0.02 + BAR_HEIGHT
     return shapes, bottom + (0.12 if is_wide else 0.04)

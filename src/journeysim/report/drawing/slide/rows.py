@@ -39,6 +39,7 @@ from journeysim.report.drawing.slide.stops import Stop
 from journeysim.report.drawing.slide.story import SlideContent
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
+_BACK_OFFICE_SIZE = 9
 _Entry = tuple[str, TextRole, bool]
 """A text in a row of figures, its ink, and whether it is bold."""
 
@@ -47,8 +48,10 @@ def lay_out_figures(stops: Sequence[Stop], boxes: Sequence[Box]) -> tuple[list[S
     """Return the rows of times, customers and losses with their top at 0, and their height."""
     shapes: list[Shape] = []
     y, usual = 0.02, boxes[-1].right - boxes[0].x
-    size = 13 if len(stops) <= FEW_STOPS else 10 if usual > 1.2 * len(stops) else 8
-    for title, row in _list_figures(stops):
+    largest = 13 if len(stops) <= FEW_STOPS else 10 if usual > 1.2 * len(stops) else 8
+    back_office = _("Back office"), [[*_show_work(each)] for each in stops]
+    for title, row in (*_list_figures(stops), back_office):
+        size = min(largest, _BACK_OFFICE_SIZE) if row is back_office[1] else largest
         is_split = len(row) > len(stops)
         columns = [*_split_columns(stops, boxes)] if is_split else boxes
         stacks = [
@@ -96,7 +99,6 @@ def _list_figures(stops: Sequence[Stop]) -> Iterator[tuple[str, list[list[_Entry
     if any(text != "100" for text, _ink, _is_bold in map(_show_use, stops)):
         yield _("Get here"), [[_show_use(each)] for each in stops]
     yield _("Drop out"), exits
-    yield _("Back office"), [[*_show_work(each)] for each in stops]
     feelings = (each.main.column.feeling for each in stops)
     yield (
         _("Research"),

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.journey.schema.model import PHONE_CHANNELS
+from journeysim.journey.schema.model import PHONE_CHANNELS, Journey
 from journeysim.language import _
 from journeysim.report.drawing.figures import JourneyFigures
 from journeysim.report.drawing.formats import format_per_hundred
@@ -25,6 +25,10 @@ class Stretch:
     falls: tuple[float, ...]  # the net share of all customers that becomes dissatisfied here
     levels: tuple[float, ...]  # the share that is satisfied afterwards
 
+    def count_upset(self) -> tuple[int, ...]:
+        """Return how many of 100 turn dissatisfied here, which is 0 where more are won back."""
+        return tuple(max(round(100 * fall), 0) for fall in self.falls)
+
 
 @dataclass(frozen=True)
 class Stop:
@@ -34,6 +38,7 @@ class Stop:
     queue: Stretch | None
     shows_queue: bool  # whether the queue matters enough for a stripe
     icon: str
+    conversation: int = 0  # the number of the one that the step belongs to, in to-be
 
     @property
     def stretches(self) -> tuple[Stretch, ...]:
@@ -102,16 +107,21 @@ def iter_stops(figures: JourneyFigures, stretches: Sequence[Stretch]) -> Iterato
         matters = queue is not None and (
             max(queue.falls) >= MIN_FALL or figures.weigh_wait(queue.column.parts[0]) >= 1
         )
-        yield Stop(stretch, queue, matters, _choose_icon(figures, column))
+        yield Stop(
+            stretch, queue, matters, _choose_column_icon(figures, column), stretch.cells[-1].conversation
+        )
         queue = None
 
 
-def _choose_icon(figures: JourneyFigures, column: Column) -> str:
-    if column.is_wait:
-        return "wait"
+def _choose_column_icon(figures: JourneyFigures, column: Column) -> str:
     journeys = (each.sample.option.journey for each in figures.tallies)
     journey = next(each for each in journeys if column.place in each.touchpoints)
-    point = journey.touchpoints[column.place]
+    return "wait" if column.is_wait else choose_icon(journey, column.place)
+
+
+def choose_icon(journey: Journey, name: str) -> str:
+    """Return the name of the icon for a step, which shows its channel or who serves it."""
+    point = journey.touchpoints[name]
     if point.channel == "app" or point.channel in PHONE_CHANNELS:
         return "app" if point.channel == "app" else "phone"
     kinds = {journey.staff[name].kind for name in journey.groups_serving(journey.lines_of(point))}
@@ -124,7 +134,7 @@ def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Se
         sign = 1 if change is WORSE else -1
         gaps = {number: sign * (each.falls[1] - each.falls[0]) for number, each in enumerate(stretches)}
         if (number := find_steepest(gaps, figures.tallies[0].cases)) is not None:
-            before, now = (max(round(100 * each), 0) for each in stretches[number].falls)
+            before, now = stretches[number].count_upset()
             text = _("{now} turn dissatisfied here instead of {before}").format(before=before, now=now)
             return Flag(stretches[number], text, change)
     worst = next((each for each in stretches if each.column.is_worst), None)
