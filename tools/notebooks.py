@@ -13,6 +13,7 @@ import base64
 import io
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -89,7 +90,8 @@ def extract_text_outputs(notebook: Any) -> list[str]:
                 texts.append("\n".join(output.traceback))
             elif "image/png" not in output.data:
                 data = output.data
-                texts.append("".join(data.get("text/html", data.get("text/plain", ""))))
+                text = "".join(data.get("text/html", data.get("text/plain", "")))
+                texts.append(re.sub("<img [^>]+>", "", text))
     return texts
 
 

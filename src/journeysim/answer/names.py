@@ -12,5 +12,5 @@ TableName = Literal[
     "segments", "funnel", "promises", "back-office", "touchpoints", "staff", "hours", "days", "branches",
     "retention", "loyalty", "churn", "states", "newcomers", "word-of-mouth", "sources", "banks", "money",
     "months", "metrics", "roster", "steps", "visits", "cases", "timeline", "stories", "network", "customers",
-    "customer-months",
+    "customer-months", "satisfied-so-far",
 ]  # fmt: skip

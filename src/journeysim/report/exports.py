@@ -22,6 +22,7 @@ from journeysim.answer.names import TableName
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.replies import route_question
 from journeysim.answer.tables.by_name import (
+    CURVE_TABLE,
     RECORD_TABLES,
     REPLAYED_TABLES,
     RESULT_TABLES,
@@ -36,6 +37,7 @@ from journeysim.errors import InputError, JourneySimError, Problem, format_comma
 from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.metric_table import add_metric_names
+from journeysim.report.curve_table import build_curve_frame
 from journeysim.report.event_log import (
     ExportedLog,
     ExportedStep,
@@ -302,6 +304,9 @@ def select_export_table(
         return _keep_option(_tabulate_question(run, question).lazy(), run, option)
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
+    if name == CURVE_TABLE:
+        options = run.scenario.options if option is None else [find_option(run, option)]
+        return build_curve_frame(run, options).lazy()
     return _keep_option(_select_all_options(run, name, replication, keep), run, option)
 
 

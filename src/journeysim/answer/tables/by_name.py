@@ -165,7 +165,17 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
 }
 """The tables of results, in the order in which ``--table all`` prints them."""
 
+
+def _has_curve(run: ComparedRun) -> bool:
+    """Return whether a run has visits, and can be simulated again or has saved the steps of its branch."""
+    has_cases = not run.has_own_rules or (run.has_steps and run.scenario.baseline_option.branches == 1)
+    return has_cases and run.baseline.metrics["visits_per_day"].mean > 0
+
+
+CURVE_TABLE = "satisfied-so-far"
+"""The journey picture's curve, which is counted from the records of cases, and so only on request."""
 RECORD_TABLES: Mapping[str, Callable[[ComparedRun], bool]] = {
+    CURVE_TABLE: _has_curve,
     "metrics": lambda _run: True,
     "roster": lambda run: any(
         group.kind == "person" for group in run.scenario.baseline_option.journey.staff.values()
@@ -179,7 +189,7 @@ RECORD_TABLES: Mapping[str, Callable[[ComparedRun], bool]] = {
     "customers": _has_market,
     "customer-months": _has_market,
 }
-"""The tables of records, each with a test of whether a run has it."""
+"""The curve and the tables of records, each with a test of whether a run has it."""
 REPLAYED_TABLES = ("cases", "timeline", "stories", "network", "customers", "customer-months")
 """The records that are built by simulating the run again; see `journeysim.answer.replay`."""
 VARIANTS_TABLE = "variants"

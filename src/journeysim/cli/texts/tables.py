@@ -13,6 +13,7 @@ from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
 from journeysim.answer.run_result import Run
 from journeysim.answer.tables.by_name import (
+    CURVE_TABLE,
     RECORD_TABLES,
     REPLAYED_TABLES,
     RESULT_TABLES,
@@ -129,6 +130,10 @@ def _build_tables(run: Run, names: Iterable[str]) -> Iterator[DataTable]:
             from journeysim.report.drawing.figures import add_worst_point  # slow import
 
             yield from (add_worst_point(run, table) for table in RESULT_TABLES[name].format(run))
+        elif name == CURVE_TABLE:
+            from journeysim.report.curve_table import build_curve_tables  # slow import
+
+            yield from build_curve_tables(run)
         elif name in RESULT_TABLES:
             yield from RESULT_TABLES[name].format(run)
         elif name in RECORD_TABLES:

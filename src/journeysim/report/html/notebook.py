@@ -1,13 +1,14 @@
 """Display of maps, scenarios, runs and figures in Jupyter notebooks.
 
-The output is plain HTML. All text is escaped, no external resources are loaded, and no colours are set, so
-it works with both light and dark notebook themes.
+The output is plain HTML, in which pictures are embedded. All text is escaped, no external resources are
+loaded, and no colours are set, so it works with both light and dark notebook themes.
 """
 
 from __future__ import annotations
 
 import re
 import sys
+from base64 import b64encode
 from collections.abc import Iterator, Sequence
 from functools import singledispatch
 from html import escape
@@ -16,6 +17,7 @@ from itertools import groupby
 from typing import Any
 
 from matplotlib.figure import Figure
+from PIL import Image
 
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
@@ -31,12 +33,16 @@ from journeysim.answer.tables.details import (
 )
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.answer.variant_comparison import VariantComparison
+from journeysim.errors import JourneySimError
 from journeysim.journey.calendar.days import format_span, is_by_day
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.language.python_terms import name_arguments
+from journeysim.report.drawing.paint import paint_drawing
+from journeysim.report.drawing.slide import can_draw_slide, lay_out_slide
+from journeysim.report.html.journey_picture import _build_content
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure, use_default_style
 from journeysim.scenario.scenario import Scenario
@@ -45,6 +51,8 @@ from journeysim.utils.units import WEEKDAYS, format_time
 
 _MAX_ROWS = 30
 _MAX_TEXT_LENGTH = 240
+_PICTURE_COLOURS = 64
+"""The size of the journey picture's palette, which keeps saved notebooks small."""
 
 _LEFT_STYLE = "text-align:left;vertical-align:top"
 _RIGHT_STYLE = "text-align:right;vertical-align:top"
@@ -103,7 +111,7 @@ def notebook_html(shown: Any) -> str:
 def _render_run(run: Run) -> str:
     """Render the results of a simulation run as HTML for a notebook.
 
-    The HTML shows the short answer, and folded below it what ``--details`` prints.
+    The HTML shows the short answer, the journey picture, and folded below them what ``--details`` prints.
     """
     with use_language(run.scenario.spoken()):
         answer = build_short_answer(run, "page")
@@ -118,6 +126,7 @@ def _render_run(run: Run) -> str:
             *map(_render_paragraph, (*answer.notes, *table.notes)),
             f"<pre>{escape(lines)}</pre>" if lines else "",
             *(_render_paragraph(f"note: {note}") for note in run.notes),
+            *_render_picture(run),
             f"<details><summary>{escape(more)}</summary>{''.join(_render_details(run))}</details>",
         )
 
@@ -148,6 +157,28 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
             *map(_render_paragraph, (*answer.notes, *short.notes)),
             f"<details><summary>{escape(_('Details'))}</summary>{''.join(details)}</details>",
         )
+
+
+def _render_picture(run: Run) -> list[str]:
+    """Render each page of the report's journey picture as an image, or nothing if the run has none."""
+    try:
+        content = _build_content(run) if can_draw_slide(run) else None
+    except JourneySimError:
+        return []  # the answer is worth showing even if the run cannot be simulated again
+    if content is None:
+        return []
+    pages = (_encode_small_png(paint_drawing(each)) for each in lay_out_slide(content).split_into_sheets())
+    return [f'<img src="{page}" alt="{escape(content.summary)}" style="max-width:100%"/>' for page in pages]
+
+
+def _encode_small_png(figure: Figure) -> str:
+    """Return a figure as a data URI, with a reduced palette."""
+    with use_default_style():
+        picture = Image.open(BytesIO(_render_png(figure))).convert("RGB")
+    file = BytesIO()
+    reduced = picture.quantize(_PICTURE_COLOURS, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
+    reduced.save(file, "PNG", optimize=True)
+    return f"data:image/png;base64,{b64encode(file.getvalue()).decode('ascii')}"
 
 
 def _render_details(run: Run) -> list[str]:

@@ -22,6 +22,7 @@ def busy() -> Run:
 
 def test_emotion_curve_joins_consecutive_touchpoints() -> None:
     figure = emotion_curve(make_summary(), WALK)
+    assert figure.get_suptitle() == "Score of each step"
     (axes,) = figure.axes
     today, more, zero = axes.get_lines()
     summary = make_summary().filter(pl.col("metric") == "score_mean")

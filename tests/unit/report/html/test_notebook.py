@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
+from dataclasses import replace
 from datetime import date
-from html import escape
+from html import escape, unescape
 from html.parser import HTMLParser
 
 import numpy as np
@@ -12,8 +14,12 @@ from tests.support.answers import read_table
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
 import journeysim
+from journeysim.errors import StoppedEarly
 from journeysim.journey import parse_journey
 from journeysim.report import notebook_html
+from journeysim.report.drawing import sample
+from journeysim.report.html import notebook
+from journeysim.report.html.journey_picture import render_journey_picture
 from journeysim.scenario.scenario_loader import parse_scenario
 
 NASTY = "<b>R&D</b> 网点"
@@ -61,6 +67,36 @@ def run():
     return journeysim.run(parse_scenario(small_scenario(OPTIONS)), jobs=1)
 
 
+@pytest.fixture
+def without_picture(monkeypatch):
+    monkeypatch.setattr(notebook, "can_draw_slide", lambda _run: False)
+
+
+@pytest.mark.slow
+def test_run_shows_the_reports_picture_in_little_room_and_replays_once(monkeypatch):
+    run = journeysim.run(parse_scenario(small_scenario(OPTIONS)), replications=2, jobs=1)
+    html = notebook_html(run)
+    monkeypatch.setattr(sample, "replay_records", None)
+    assert notebook_html(run) == html
+    (alt,) = re.findall(r'<img src="data:image/png;base64,[^"]+" alt="([^"]+)"', html)
+    assert render_journey_picture(run).sentence.startswith(unescape(alt).removesuffix("."))
+    assert html.index("<table>") < html.index("<img") < html.index("<details>")
+    assert "b" not in ParsedHtml(html).tags
+    assert len(html) < 100_000
+
+
+def test_run_that_cannot_be_simulated_again_still_shows_its_answer(run, monkeypatch):
+    def fail(*_arguments, **_keywords):
+        raise StoppedEarly("the disk is full")
+
+    monkeypatch.setattr(sample, "replay_records", fail)
+    for undrawable in (replace(run), replace(run, _has_custom_rules=True, _steps=None)):
+        html = notebook_html(undrawable)
+        assert escape(run.recommendation["sentences"][0]) in html
+        assert "<img" not in html
+
+
+@pytest.mark.usefixtures("without_picture")
 def test_run_shows_the_answer_before_the_tables(run):
     html = notebook_html(run)
     shown = ParsedHtml(html)
@@ -81,12 +117,14 @@ def test_run_shows_the_answer_before_the_tables(run):
     assert any("5 simulations of 2 days" in text for text in shown.texts)
 
 
+@pytest.mark.usefixtures("without_picture")
 def test_significant_differences_are_marked(run):
     shown = ParsedHtml(notebook_html(run))
     (row,) = [cells for cells in shown.rows if cells[0] == "mean wait min"]
     assert row[2].endswith("*") == run.options[1].versus_baseline["wait_mean_min"].real
 
 
+@pytest.mark.usefixtures("without_picture")
 def test_single_option_run_shows_no_differences():
     result = journeysim.run(parse_journey(SMALL_MAP), replications=2, jobs=1)
     shown = ParsedHtml(notebook_html(result))

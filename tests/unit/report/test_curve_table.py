@@ -1,0 +1,105 @@
+"""The table ``satisfied-so-far`` has the slide's numbers, and is built only on request."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import polars as pl
+import pytest
+
+import journeysim
+from journeysim.answer.tables.by_name import list_table_names
+from journeysim.cli.texts.tables import TableRequest
+from journeysim.errors import InputError
+from journeysim.report import curve_table, export, notebook_html
+from journeysim.report.drawing import sample
+from journeysim.report.drawing.slide import build_slide, can_draw_slide
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.usefixtures("without_long_horizon", "short_market_warm_up"),
+    pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"),
+]
+NAME = "satisfied-so-far"
+MAP = {
+    "journey": "Passport office",
+    "arrivals": "8 per hour",
+    "needs": {"passport": {"share": 0.7, "start": "photo"}, "stamp": {"share": 0.3, "start": "desk"}},
+    "staff": {"clerks": 4},
+    "touchpoints": {
+        "photo": {"service_time": "2 min", "next": "desk"},
+        "desk": {"served_by": "clerks", "service_time": "3 min", "queue": {"extra_wait": "20 min"}},
+    },
+}
+QUICK = {"queues.desk.extra_wait": "0 min"}
+
+
+def simulate(options, journey=MAP, **more):
+    return journeysim.run(journeysim.what_if(journey, options, **more), replications=2, jobs=1, progress=None)
+
+
+@pytest.fixture(scope="module")
+def run():
+    return simulate({"Today": {}, "Quick": QUICK}, days=3)
+
+
+def test_rows_are_the_stretches_of_the_compared_slide(run):
+    slide, table = build_slide(run, compare="Quick"), run.table(NAME)
+    stretches = [each for stop in slide.stops for each in stop.stretches]
+    for number, option in enumerate(run):
+        rows = table.filter(option=option)
+        assert rows.select("need", "position", "kind", "touchpoint").rows() == [
+            ("passport", 1, "step", "photo"),
+            ("passport", 2, "queue", "desk"),
+            ("passport", 3, "step", "desk"),
+        ]
+        levels = rows["satisfied_fraction"].to_list()
+        assert levels == pytest.approx([each.levels[number] for each in stretches])
+        assert levels == pytest.approx((1 - rows["fall_fraction"].cum_sum()).to_list())
+        stored = run.summary.filter(option=option, name="passport", metric="good_visits_fraction")
+        assert levels[-1] == pytest.approx(stored["mean"].item())
+    assert table.filter("worst_point", option="Today")["label"].to_list() == ["The queue for “Desk”"]
+
+
+def test_printed_and_exported_tables_have_the_same_numbers(run, tmp_path):
+    written = pl.read_parquet(export(run, "parquet", tmp_path / "curve.parquet", table=NAME, option="Today"))
+    assert written.equals(run.table(NAME).filter(option="Today"))
+    printed = " ".join(TableRequest.parse(False, [NAME], as_json=False).format(run, "").split())
+    level, fall = (round(100 * written[name][1]) for name in ("satisfied_fraction", "fall_fraction"))
+    assert f"The queue for “Desk” {level} {fall} " in printed
+    assert f"Worst point (Today): the queue for “Desk”, where {fall} in 100 turn" in printed
+
+
+def test_option_without_the_need_follows_its_own_and_one_without_customers_has_no_rows():
+    options = {"Today": {}, "Stamps": {"needs.passport.share": 0, "needs.stamp.share": 1}}
+    run = simulate(options | {"Shut": {"arrivals.volume_factor": 0}}, days=1)
+    assert dict(run.table(NAME).select("option", "need").rows()) == {"Today": "passport", "Stamps": "stamp"}
+    with pytest.raises(InputError, match="no journey ends"):
+        run.table(NAME, option="Shut")
+
+
+def test_only_a_run_that_can_be_drawn_lists_the_table(run):
+    custom = replace(run, _has_custom_rules=True, _steps=None)
+    empty = simulate({"Shut": {}}, days=1, set={"arrivals.volume_factor": 0})
+    for each in (run, custom, empty):
+        assert (NAME in list_table_names([each])) == can_draw_slide(each) == (each is run)
+    for each, message in ((custom, "steps=True"), (empty, "no journey ends")):
+        assert "<img" not in notebook_html(each)
+        with pytest.raises(InputError, match=message):
+            each.table(NAME)
+
+
+def test_listing_the_name_all_tables_and_the_workbook_do_not_build_it(run, monkeypatch, tmp_path):
+    monkeypatch.setattr(curve_table, "build_slide", None)
+    assert "Satisfied so far" not in TableRequest.parse(False, ["all"], as_json=False).format(run, "")
+    monkeypatch.setattr(sample, "replay_records", None)
+    assert NAME in TableRequest(has_details=True).format(replace(run), "")
+    replace(run).to_excel(tmp_path / "run.xlsx")
+
+
+def test_one_replay_serves_all_options_of_a_market(monkeypatch):
+    market = {"customers": 300, "months": 1, "warm_up_months": 1}
+    run, replays, replay = simulate({"Today": {}, "Quick": QUICK}, market=market), [], sample.replay_records
+    monkeypatch.setattr(sample, "replay_records", lambda *a, **k: replays.append(replay(*a, **k)))
+    assert set(run.table(NAME)["option"]) == {"Today", "Quick"}
+    assert len(replays) == 1
