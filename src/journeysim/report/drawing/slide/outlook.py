@@ -67,7 +67,7 @@ def build_outlook(run: Run, options: Sequence[str]) -> Outlook | None:
 
     leavers = tuple(_count_leavers(run, name, options[0]) for name in options)
     span = _("a year") if market.months == MONTHS_PER_YEAR else format_horizon(run.scenario)
-    leaving = build("leave", _("Customers who leave in {span}").format(span=span), kept)
+    leaving = build("leave", _("Customers lost in {span}").format(span=span), kept)
     figures = (
         build("bad", _("Bad stories heard a year"), bad),
         build("good", _("Good stories heard a year"), good),

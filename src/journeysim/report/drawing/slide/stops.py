@@ -140,5 +140,7 @@ def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Se
     worst = next((each for each in stretches if each.column.is_worst), None)
     if worst is None or figures.worst is None:
         return None
-    text = _("Worst point: {n} in 100 turn dissatisfied") if len(bands) == 1 else _("Worst point before")
+    text = _("Worst point: {n} in 100 turn dissatisfied")
+    if len(bands) > 1:
+        text = _("Worst point") if figures.tallies[1].worst == figures.worst else _("Worst point before")
     return Flag(worst, text.format(n=format_per_hundred(figures.tallies[0].falls[figures.worst])), WORSE)
