@@ -9,13 +9,12 @@ import numpy as np
 from hypothesis import strategies as st
 
 from journeysim.report.drawing.content import (
-    CardFeeling,
     CardStaffGroup,
     DrawingContent,
     SimulatedTouchpoint,
     TouchpointCard,
 )
-from journeysim.report.drawing.curve import CurvePoint
+from journeysim.report.drawing.levels import CurveStretch, SatisfactionCurve, Slot
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, RouteKind
 from journeysim.report.drawing.shapes import (
     Box,
@@ -84,11 +83,21 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
             finish_share=draw(st.sampled_from([0.0, 0.6])),
         ),
         simulated=simulated if was_run else None,
-        feelings=tuple(
-            CardFeeling(kind, CurvePoint((score,) * was_run, has_face=True), 0.3 if was_run else math.nan)
-            for kind in PART_KINDS[draw(st.integers(0, 2)) :]
-        ),
+        feeling=draw(st.sampled_from([None, 1, 4.5])),
     )
+
+
+@st.composite
+def curves(draw: st.DrawFn, places: list[str]) -> SatisfactionCurve:
+    """Generate the curves of one or two options, with any levels and any waits in each column."""
+    levels = st.tuples(*[st.sampled_from([0.0, 0.1, 0.5, 0.53, 0.97, 1.0])] * draw(st.integers(1, 2)))
+    stretches = []
+    for place in places:
+        for slot in sorted(draw(st.sets(st.sampled_from(Slot)))):
+            parts = (Part(slot.name.lower(), place),) if slot.name.lower() in PART_KINDS else ()
+            time, shares = "3.0 → 15 days" * (slot in (Slot.DELAY, Slot.RETURN)), draw(levels)
+            stretches.append(CurveStretch(place, slot, parts, shares, shares, draw(NAMES), time))
+    return SatisfactionCurve(tuple(stretches), tuple(round(100 * n) for n in draw(levels)), draw(NAMES))
 
 
 @st.composite
@@ -132,6 +141,7 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
         worst=Part(draw(st.sampled_from(PART_KINDS)), touchpoints[0].name),
         golden=tuple(card.name for card in touchpoints[:2]),
         notes=("Worst point: " + draw(NAMES),),
+        curve=draw(st.none() | curves([card.name for card in touchpoints])) if was_run else None,
     )
 
 

@@ -12,7 +12,6 @@ from journeysim.errors import InputError
 from journeysim.language import use_language
 from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
-from journeysim.report.drawing.curve import INK
 from journeysim.report.drawing.formats import format_duration, format_mean_count, format_score, format_share
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
@@ -21,7 +20,6 @@ from journeysim.report.drawing.shapes import (
     Font,
     Icon,
     IconKind,
-    Outline,
     Panel,
     PanelKind,
     Polyline,
@@ -174,7 +172,7 @@ def test_line_of_visibility_separates_the_lanes():
 
 
 @pytest.mark.slow
-def test_emotion_curve_follows_scores_and_flags_the_worst_point():
+def test_cards_have_the_runs_figures_and_the_worst_point_is_flagged():
     journey = branch()
     done = run(journey, replications=3, jobs=1, steps=False)
     content = build_drawing_content(journey, done, golden=["counter"])
@@ -186,15 +184,6 @@ def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     assert counter.simulated.per_hundred == pytest.approx(100 * estimates["visits_per_day"].mean / visits)
     assert counter.simulated.wait_p90_min == estimates["wait_p90_min"].mean
     shapes = lay_out_drawing(content).shapes
-    (curve,) = [
-        each for each in shapes if isinstance(each, Outline) and each.stroke == INK and each.width > 2
-    ]
-    scores = [each.point.scores[0] for card in content.cards for each in card.feelings if each.point.has_face]
-    heights = [y for _x, y in curve.points]
-    axis = [each.points[0][1] for each in shapes if isinstance(each, Outline) and each.width == 0.6]
-    assert (max(heights) - min(heights)) / (axis[2] - axis[0]) == pytest.approx(
-        (max(scores) - min(scores)) / 2, abs=0.02
-    )
     signs = [shape.sign for shape in shapes if isinstance(shape, Icon)]
     # Each icon is on the touchpoint and above the curve; the golden point is also in the legend.
     assert (signs.count(IconKind.GOLDEN), signs.count(IconKind.WORST)) == (3, 2)

@@ -1,12 +1,11 @@
-"""Pictures show the rules after a setback, and those who return do not bend the emotion curve."""
-
-import math
+"""Pictures show the rules after a setback, and where those who return bend the curve."""
 
 import pytest
-from tests.support.pages.slides import check_counts, check_layout
+from tests.support.pages.slides import check_counts, check_layout, list_levels
 
 import journeysim
 from journeysim.report.drawing import build_drawing_content, build_slide
+from journeysim.report.drawing.levels import Slot
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.setbacks import describe_unserved
 from journeysim.report.sheet import wrap_lines
@@ -69,8 +68,8 @@ def test_slide_shows_returns_but_starts_its_curve_at_the_queue(run):
     returning, welcome, fetching, queue = slide.columns[:4]
     assert returning.is_return
     assert fetching.title == "Fetching papers"
-    assert all(math.isnan(each.curve.scores[0]) for each in (returning, welcome, fetching))
-    assert queue.curve.scores[0] > -0.2
+    assert (welcome.place, queue.kind) == ("welcome", "queue")
+    assert list_levels(slide)[0] == 1
     exits = {(each.kind, each.label) for cell in slide.bands[0].cells for each in cell.exits}
     assert exits == {("gave_up", "gone"), ("lost", "refused")}
     check_counts(slide)
@@ -78,12 +77,13 @@ def test_slide_shows_returns_but_starts_its_curve_at_the_queue(run):
 
 
 @pytest.mark.slow
-def test_blueprint_marks_the_changed_rule_and_keeps_returns_off_the_curve(run):
+def test_blueprint_marks_the_changed_rule_and_draws_returns_after_their_step(run):
     today, later = run.scenario.options
-    welcome, counter = build_drawing_content(later.journey, run, option="Later", before=today).cards
-    assert "after 1 day, 50% gone → 50% to welcome after 2 days" in counter.changes[0].text
-    assert all(math.isnan(score) for each in welcome.feelings for score in each.point.scores)
-    assert [each.kind for each in counter.feelings] == ["queue", "step"]
+    content = build_drawing_content(later.journey, run, option="Later", before=today)
+    assert "after 1 day, 50% gone → 50% to welcome after 2 days" in content.cards[1].changes[0].text
+    slots = [each.slot for each in content.curve.stretches if each.place == "counter"]
+    assert slots == [Slot.QUEUE, Slot.STEP, Slot.RETURN]
+    assert content.curve.stretches[-1].name == "Fetching papers"
 
 
 @pytest.mark.slow
@@ -95,12 +95,12 @@ def test_impatient_returners_are_not_the_worst_point():
 
 
 @pytest.mark.slow
-def test_headline_says_that_fewer_return_to_a_step_that_everybody_needs():
+def test_comparison_says_that_fewer_return_to_a_step_that_everybody_needs():
     options = {"Today": {}, "More": {"staff.tellers.count": 3}}
     scenario = {"scenario": "Returns", "journey": build_map(), "days": 10, "options": options}
     slide = build_slide(journeysim.run(scenario, replications=4, jobs=1, progress=None), compare="More")
     # With three tellers, the only customer who returns gave up during the warm-up.
-    assert "<1 of 100 return to “Welcome” instead of" in slide.headline
+    assert "<1 of 100 return to “Welcome” instead of" in slide.change
 
 
 def test_a_number_stays_with_its_unit_if_they_fit():

@@ -4,8 +4,8 @@ Both take their `figures` from the run's record of cases: `sample` obtains it, a
 also share the emotion `curve`. `departures` makes the diagram's counts add up.
 
 For the diagram, `content` collects what to show: the expected flows from `planned`, the simulated `results`
-and the `changes` between two options. `setbacks` words the routes of those who fail or go unserved.
-`rows`, `lanes`, `emotion` and `layout` position everything.
+and the `changes` between two options, and the `levels` of the curve. `setbacks` words the routes of those who
+fail or go unserved. `rows`, `lanes`, `emotion` and `layout` position everything.
 
 Both layouts consist of `shapes`, which are plain data measured in inches. Only `paint` draws with matplotlib,
 so tests can check a layout for overlaps directly. Graphviz is not used, because it needs a separate

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from journeysim.language import _
@@ -36,6 +36,7 @@ from journeysim.report.drawing.rows import (
 )
 from journeysim.report.drawing.setbacks import describe_unserved
 from journeysim.report.drawing.shapes import (
+    NOTE_KINDS,
     TONE_INKS,
     Align,
     Box,
@@ -245,19 +246,18 @@ def _build_text_lane(
     return Lane(title, note, max(heights), build_shapes)
 
 
-def build_research_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """Yield the strips with the designer's own words: actions, thoughts, pain points and opportunities."""
+def build_note_lanes(content: DrawingContent, row: CardRow) -> list[Lane]:
+    """Build the strips with the designer's own words: actions, thoughts, pain points and opportunities."""
+    has_actions = content.is_sketch or any(any(card.research) for card in content.cards)
 
-    def build(title: str, note: str, kind: PanelKind, texts: Mapping[str, str]) -> Lane:
-        return _build_text_lane(
-            row, title, note, kind, lambda card: [(texts[card.name], _NOTE_FONT, TextRole.STRONG)], _OVERHANG
-        )
+    def build(number: int, title: str) -> Lane:
+        def list_texts(card: TouchpointCard) -> Iterator[tuple[str, Font, TextRole]]:
+            yield (card.action if has_actions else "", *card.research)[number], _NOTE_FONT, TextRole.STRONG
 
-    if content.is_sketch or any(any(card.research) for card in content.cards):
-        yield build(_("Action"), "", PanelKind.QUEUE, {card.name: card.action for card in row.cards})
-    for number, title in enumerate(RESEARCH_TITLES):
-        notes = {card.name: card.research[number] for card in row.cards}
-        yield build(_(title), _("from research"), PanelKind.RESEARCH, notes)
+        note = _("from research") if number else ""
+        return _build_text_lane(row, title, note, NOTE_KINDS[number], list_texts, _OVERHANG)
+
+    return [build(*each) for each in enumerate((_("Action"), *map(_, RESEARCH_TITLES)))]
 
 
 def build_changes_lane(row: CardRow) -> Lane:
@@ -285,7 +285,9 @@ def build_conversation_lane(row: CardRow) -> Lane:
 
 
 def build_queue_lane(row: CardRow) -> Lane:
-    """Build the strip of the journey diagram that shows each touchpoint's queue."""
+    """Build the strip of the journey diagram that shows each touchpoint's queue, unless that adds nothing."""
+    if all(card.queue in ("", card.title) and not card.queue_description for card in row.cards):
+        return Lane(_("Queues"), "", 0.0, lambda _y: ())
 
     def list_texts(card: TouchpointCard) -> Iterator[tuple[str, Font, TextRole]]:
         yield card.queue, SMALL_FONT, TextRole.PLAIN

@@ -6,7 +6,7 @@ This module also builds the lanes with bars of planned and simulated values. It 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from functools import partial
 
 import numpy as np
@@ -27,8 +27,8 @@ from journeysim.report.drawing.lanes import (
     Lane,
     build_changes_lane,
     build_conversation_lane,
+    build_note_lanes,
     build_queue_lane,
-    build_research_lanes,
     build_row_links_lane,
     build_staff_lane,
     build_touchpoint_lane,
@@ -49,6 +49,7 @@ from journeysim.report.drawing.shapes import (
     StrokeKind,
     TextBlock,
     TextRole,
+    centre_text,
     compute_line_height,
     measure_stack_height,
     measure_widest_line,
@@ -119,14 +120,16 @@ def _lay_out_row(content: DrawingContent, row: CardRow, y: float) -> tuple[list[
 
 def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
     """Yield the horizontal strips that make up one row of the journey diagram, from top to bottom."""
+    actions, thoughts, *findings = build_note_lanes(content, row)
+    yield from (actions, thoughts)  # the customer's own rows stay above the line of visibility
     yield build_touchpoint_lane(content, row)
     yield build_row_links_lane(row)
-    yield from build_research_lanes(content, row)
     yield build_changes_lane(row)
     yield build_conversation_lane(row)
     yield build_queue_lane(row)
     yield build_staff_lane(row)
     yield build_emotion_lane(content, row)
+    yield from findings
     yield from _build_metric_lanes(content, row)
 
 
@@ -205,6 +208,7 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
     cards, route_kinds = content.cards, {route.kind for route in content.routes}
     kinds = {group.is_machine for card in cards for group in card.groups}
     has_bars = not content.is_sketch or any(card.planned.service_min > 0 for card in cards)
+    has_tail = any(card.simulated and not math.isnan(card.simulated.wait_p90_min) for card in cards)
     has_star = any(card.has_star for card in cards)
     onward = _(
         "route: wider means more customers; the label is the share of the step's customers (no label: all)"
@@ -230,6 +234,7 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
         (has_bars and not content.compared, PanelKind.PLANNED, _("expected from the map")),
         (content.has_results and not content.compared, PanelKind.SIMULATED, _("simulated")),
         *((True, kind, name) for kind, name in zip(_COMPARED_BARS, content.compared, strict=False)),
+        (has_tail, PanelKind.TAIL, _("wait that 90% do not exceed")),
     )
     return ((key, text) for is_there, key, text in entries if is_there)
 
@@ -257,6 +262,8 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
         note = _("mean") if content.has_results else _("mean acceptable per visit")
         if content.has_results and accepted and not content.compared:
             note = _("outline: acceptable per visit; solid: mean")
+        if content.has_results:
+            note = _("; ").join([note, _("light: 90th percentile")])
         yield lane(
             _("Wait"),
             note,
@@ -309,7 +316,7 @@ def _build_bar_lane(
     # Work on a file can take days, which would flatten every other bar, so its own bar is cut off instead.
     largest = max(full_scale, float(np.nan_to_num(table[[not card.is_file for card in content.cards]]).max()))
     has_plan, _has_mean, has_tail = (~np.isnan(table).all(axis=0)).tolist()
-    height = (has_lower + has_plan) * _BAR_STEP + (compute_line_height(SMALL_FONT) if has_tail else 0.0)
+    height = (has_lower + has_plan + has_tail) * _BAR_STEP
     scale = _BAR_LENGTH / largest if largest > 0 else 0.0
 
     def build_shapes(y: float) -> Iterator[Shape]:
@@ -319,39 +326,22 @@ def _build_bar_lane(
             if math.isnan(plan) and math.isnan(mean):
                 continue
             if has_plan:
-                planned, text = {upper: plan * scale}, format_value(plan) + get_mark(card)
-                yield from _build_bar(box, y, planned, text, _TEXT_FONT, TextRole.FAINT)
+                text = format_value(plan) + get_mark(card)
+                yield from _build_bar(box.x, y, upper, plan * scale, text)
             if has_lower and not (card.is_file and math.isnan(mean)):
-                simulated = {PanelKind.TAIL: tail * scale, PanelKind.SIMULATED: mean * scale}
-                yield from _build_bar(box, below, simulated, format_value(mean), _BOLD_FONT, TextRole.STRONG)
+                yield from _build_bar(box.x, below, PanelKind.SIMULATED, mean * scale, format_value(mean))
                 if not math.isnan(tail):
-                    text = _("90% within {time}") if tail > 0 else _("90% do not wait")
-                    lines = wrap_to_width(text.format(time=format_value(tail)), SMALL_FONT, box.width, 1)
-                    yield place_text(lines, SMALL_FONT, box.x, below + _BAR_STEP - 0.02, ink=TextRole.FAINT)
+                    text = format_value(tail)
+                    yield from _build_bar(box.x, below + _BAR_STEP, PanelKind.TAIL, tail * scale, text)
 
     return Lane(title, note, height, build_shapes)
 
 
-def _build_bar(
-    box: Box,
-    y: float,
-    lengths: Mapping[PanelKind, float],
-    number: str,
-    font: Font,
-    ink: TextRole,
-) -> Iterator[Shape]:
-    """Yield the shapes of one row of a bar chart: overlapping bars and a numeric label.
-
-    Bars whose length is NaN are skipped.
-    """
-    lengths = {surface: min(length, _BAR_LENGTH) for surface, length in lengths.items()}
-    for surface, length in lengths.items():
-        if not math.isnan(length):
-            yield Panel(
-                Box(box.x, y + (_BAR_STEP - _BAR_HEIGHT) / 2, max(length, 0.02), _BAR_HEIGHT), surface
-            )
-    # max() skips NaN here, because comparisons with NaN are always false.
-    end = box.x + max(0.02, *lengths.values())
-    yield place_text(
-        (number,), font, end + _BAR_LABEL_GAP, y + (_BAR_STEP - compute_line_height(font)) / 2, ink=ink
-    )
+def _build_bar(x: float, y: float, kind: PanelKind, length: float, label: str) -> Iterator[Shape]:
+    """Yield a bar with its own value at its end, or only the label if its length is NaN."""
+    width = float(np.clip(np.nan_to_num(length), 0.02, _BAR_LENGTH))
+    if not math.isnan(length):
+        yield Panel(Box(x, y + (_BAR_STEP - _BAR_HEIGHT) / 2, width, _BAR_HEIGHT), kind)
+    font = _BOLD_FONT if kind is PanelKind.SIMULATED else _TEXT_FONT
+    ink = TextRole.STRONG if font.bold else TextRole.FAINT
+    yield centre_text(label, font, (x + width + _BAR_LABEL_GAP, y + _BAR_STEP / 2), ink, Align.LEFT)

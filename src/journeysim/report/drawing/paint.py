@@ -18,6 +18,8 @@ from matplotlib.text import Text
 
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.drawing.shapes import (
+    NOTE_COLOURS,
+    NOTE_KINDS,
     Box,
     Drawing,
     Icon,
@@ -152,9 +154,11 @@ def _paint_panel(panel: Panel) -> list[Artist]:
         return [_make_rectangle(box, face=_BACKGROUND, edge="#5C6874", width=0.9)]
     if panel.surface is PanelKind.CHANGE:
         return [_make_rounded_box(box, face=_BACKGROUND, edge="#5C6874", width=0.8)]
+    if panel.surface in NOTE_KINDS:
+        face = NOTE_COLOURS[NOTE_KINDS.index(panel.surface)]
+        return [_make_rounded_box(box, face=face, edge="#C9D0D7", width=0.5)]
     faces = {
         PanelKind.BEFORE: BASELINE_COLOUR,
-        PanelKind.RESEARCH: "#FFF3B8",
         PanelKind.BAND: _lighten_colour(tone),
         PanelKind.SIMULATED: OPTION_COLOUR,
         PanelKind.TAIL: "#9DB6CC",

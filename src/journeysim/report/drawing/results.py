@@ -83,7 +83,7 @@ def measure_touchpoints(run: Run, name: str, tally: Tally | None) -> dict[str, d
 
 
 def _measure_cases(tally: Tally | None, point: str) -> dict[str, ReplicatedValue]:
-    """Return a touchpoint's results from the record of cases. ``score_mean`` is its point on the curve."""
+    """Return a touchpoint's results from the record of cases."""
     if tally is None:
         return {"unhappy": UNKNOWN, "withdrawn": UNKNOWN}
     parts = [Part(kind, point) for kind in PART_KINDS]

@@ -139,13 +139,19 @@ class PanelKind(StrEnum):
     PLANNED = "planned"
     SIMULATED = "simulated"
     TAIL = "tail"
-    """The part of a bar between the mean and the 90th percentile."""
+    """The bar of a 90th percentile."""
     BEFORE = "before"
     """An as-is value next to a to-be value."""
     CHANGE = "change"
     """The highlight behind a value that clearly differs between two options."""
-    RESEARCH = "research"
-    """The sticky note behind a designer's text."""
+    ACTION = "action"
+    THOUGHT = "thought"
+    PAIN_POINT = "pain point"
+    OPPORTUNITY = "opportunity"
+
+
+NOTE_KINDS = (PanelKind.ACTION, PanelKind.THOUGHT, PanelKind.PAIN_POINT, PanelKind.OPPORTUNITY)
+"""The sticky notes behind a designer's texts, in the order of `NOTE_COLOURS`."""
 
 
 @dataclass(frozen=True)
