@@ -59,7 +59,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         sentence=sentence,
         pages=tuple((encode_svg(paint_drawing(each)), alts[n > 0]) for n, each in enumerate(sheets)),
         steps=table,
-        basis=tuple(note for note in content.notes if note != warning),
+        basis=tuple(note for note in (*content.notes, *content.explain_times()) if note != warning),
         warning=warning,
     )
 

@@ -57,7 +57,7 @@ def _lay_out_consequence(content: SlideContent, figure: Consequence, box: Box) -
     colour, is_single = GOOD_COLOUR if figure.icon == "good" else BAD_COLOUR, len(figure.values) == 1
     y = box.y + (box.height - (1.12 if is_single else 1.36)) / 2
     yield from build_icon(figure.icon, (box.x + 0.16, y + 0.19), 0.32, colour)
-    font = choose_font([figure.label], [box.width - 0.38], Font(10 if box.width > 1.7 else 8, bold=True), 2)
+    font = choose_font([figure.label], [box.width - 0.38], Font(10, bold=True), 2)
     font = font or Font(8, bold=True)
     lines = wrap_to_width(figure.label, font, box.width - 0.38)
     yield place_text(

@@ -47,8 +47,8 @@ _Entry = tuple[str, TextRole, bool]
 def lay_out_figures(stops: Sequence[Stop], boxes: Sequence[Box]) -> tuple[list[Shape], float]:
     """Return the rows of times, customers and losses with their top at 0, and their height."""
     shapes: list[Shape] = []
-    y, usual = 0.02, boxes[-1].right - boxes[0].x
-    largest = 13 if len(stops) <= FEW_STOPS else 10 if usual > 1.2 * len(stops) else 8
+    y, mean_width = 0.02, (boxes[-1].right - boxes[0].x) / len(stops)
+    largest = 13 if len(stops) <= FEW_STOPS else 10 if mean_width > 1.05 else 9 if mean_width > 0.9 else 8
     back_office = _("Back office"), [[*_show_work(each)] for each in stops]
     for title, row in (*_list_figures(stops), back_office):
         size = min(largest, _BACK_OFFICE_SIZE) if row is back_office[1] else largest
@@ -77,7 +77,7 @@ def _list_figures(stops: Sequence[Stop]) -> Iterator[tuple[str, list[list[_Entry
     waits, services, exits = [], [], []
     for stop in stops:
         cell, is_wait = stop.main.cells[-1], stop.main.column.is_wait
-        wait = cell if is_wait else stop.queue.cells[-1] if stop.queue and stop.shows_queue else None
+        wait = cell if is_wait else _find_stated_queue(stop, has_own_stretch=len(stops) <= FEW_STOPS)
         waits.append(_show_time(wait, TextRole.STRONG) if wait else [])
         waits[-1] += [_show(cell.queue_min, "+ {}")] if cell.queue_min else []
         services.append([] if is_wait else _show_time(cell, TextRole.FAINT))
@@ -104,6 +104,14 @@ def _list_figures(stops: Sequence[Stop]) -> Iterator[tuple[str, list[list[_Entry
         _("Research"),
         [[(_("{n} of 5").format(n=f"{n:g}"), TextRole.RESEARCH, False)] if n else [] for n in feelings],
     )
+
+
+def _find_stated_queue(stop: Stop, *, has_own_stretch: bool) -> Cell | None:
+    """Return the figures of a step's queue if it has a stripe or, in a row of waits, takes a minute."""
+    if stop.queue is None:
+        return None
+    is_long = any(each.duration_min.value >= 1 for each in stop.queue.cells)
+    return stop.queue.cells[-1] if stop.shows_queue or (is_long and not has_own_stretch) else None
 
 
 def _show_work(stop: Stop) -> Iterator[_Entry]:
