@@ -35,7 +35,8 @@ def simulate(more, start="app"):
     return journeysim.run(parse_scenario(HELP_DESK.replace("START", start) + more), jobs=1)
 
 
-def test_every_option_has_its_findings_one_to_a_line():
+def test_every_option_has_its_findings_one_to_a_line(monkeypatch):
+    monkeypatch.setattr("journeysim.report.html.notebook.can_draw_slide", lambda _run: False)
     options = "  Today: {}\n  Sign: {cost_once: 50}\n  Bell: {cost_once: 900}\n"
     run = make_run(
         options,

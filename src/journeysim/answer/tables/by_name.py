@@ -175,7 +175,6 @@ def _has_curve(run: ComparedRun) -> bool:
 CURVE_TABLE = "satisfied-so-far"
 """The journey picture's curve, which is counted from the records of cases, and so only on request."""
 RECORD_TABLES: Mapping[str, Callable[[ComparedRun], bool]] = {
-    CURVE_TABLE: _has_curve,
     "metrics": lambda _run: True,
     "roster": lambda run: any(
         group.kind == "person" for group in run.scenario.baseline_option.journey.staff.values()
@@ -188,8 +187,9 @@ RECORD_TABLES: Mapping[str, Callable[[ComparedRun], bool]] = {
     "network": _has_market,
     "customers": _has_market,
     "customer-months": _has_market,
+    CURVE_TABLE: _has_curve,
 }
-"""The curve and the tables of records, each with a test of whether a run has it."""
+"""The tables of records and the curve, each with a test of whether a run has it."""
 REPLAYED_TABLES = ("cases", "timeline", "stories", "network", "customers", "customer-months")
 """The records that are built by simulating the run again; see `journeysim.answer.replay`."""
 VARIANTS_TABLE = "variants"
