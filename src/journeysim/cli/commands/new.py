@@ -28,6 +28,7 @@ _EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext
 _BEST = [
     f"scenarios/{name}"
     for name in (
+        "open-an-account",
         "queue-times",
         "advisers-help",
         "lunch-hour",
