@@ -24,6 +24,8 @@ EXCEPTIONS = {
     "experience.FeltEndings",
     "experience.Impressions",
     "experience.VisitScores",
+    "report.drawing.slide.Band",
+    "report.drawing.slide.Column",
 }
 """Internal records whose fields have changed, and internal names whose job no longer exists."""
 

@@ -42,6 +42,20 @@ def check_layout(content: SlideContent, pages: int = 1) -> None:
     texts = [shape for shape in slide.shapes if isinstance(shape, TextBlock)]
     assert min(text.font.size for text in texts) >= 7
     assert not [line for text in texts for line in text.lines if line.endswith("…")]
+    assert len(read_footnote(content, slide)) <= 2
+
+
+def read_footnote(content: SlideContent, slide=None) -> tuple[str, ...]:
+    """Return the lines of the lowest text on a slide's first page."""
+    shapes = (slide or lay_out_slide(content)).split_into_sheets()[0].shapes
+    return max(
+        (each for each in shapes if isinstance(each, TextBlock)), key=lambda each: each.box.bottom
+    ).lines
+
+
+def list_levels(content: SlideContent, option: int = 0) -> list[float]:
+    """Return the share that is satisfied after each column, as drawn."""
+    return [stop.main.levels[option] for stop in content.stops]
 
 
 def list_texts(drawing) -> list[str]:

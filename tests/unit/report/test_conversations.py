@@ -36,7 +36,7 @@ def test_slide_marks_the_conversations_of_each_option():
     assert single.locate_part(Part("queue", "s1")) is None
     assert [sum(cell.conversation for cell in band.cells) for band in compared.bands] == [3, 2]
     for content in (single, compared):
-        assert list_texts(lay_out_slide(content)).count("conversation 1") == len(content.bands)
+        assert list_texts(lay_out_slide(content)).count("conversation 1") == 1
         check_counts(content)
         check_layout(content)
 

@@ -16,6 +16,7 @@ from tests.support.pages.blank_towns import use_blank_towns
 from tests.support.pages.slides import check_counts
 
 import journeysim
+from journeysim.answer.records import replaying
 from journeysim.report import draw_journey, report_html, story_spread
 from journeysim.report.drawing import build_slide, sample
 from journeysim.report.drawing.content import build_drawing_content
@@ -97,7 +98,7 @@ def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     run = save_run(tmp_path, steps=True, versions_ago=1)
     (tmp_path / "new").mkdir()
     expected = build_slide(save_run(tmp_path / "new", steps=False, versions_ago=0))
-    monkeypatch.setattr(sample, "build_branch_tasks", lambda *_, **__: pytest.fail("simulated again"))
+    monkeypatch.setattr(sample, "replay_records", lambda *_, **__: pytest.fail("simulated again"))
     assert WARNING not in " ".join(list_notes(run))
     content = build_slide(run)
     waits = [each.bands[0].cells[each.locate_part(("delay", "collect"))] for each in (content, expected)]
@@ -131,19 +132,20 @@ def test_a_saved_run_is_sampled_once_unless_the_cache_is_damaged(tmp_path, monke
     folder = save_run(tmp_path, steps=False, versions_ago=0).folder
     monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
     monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
-    replay, replays = sample._replay_branch, []
-    monkeypatch.setattr(sample, "_replay_branch", lambda *args: replays.append(args) or replay(*args))
+    replay, replays = replaying._replay_branch, []
+    monkeypatch.setattr(replaying, "_replay_branch", lambda *args: replays.append(args) or replay(*args))
 
     def read_ledger():
         run = journeysim.open_run(folder)
         return sample.sample_cases(run, run.scenario.options)[0].ledger
 
-    assert (first := read_ledger()).equals(read_ledger())
-    assert len(replays) == 1
-    (entry,) = (tmp_path / "cache").iterdir()
-    entry.write_bytes(b"damaged" + entry.stem.encode())
+    first, simulated = read_ledger(), len(replays)
+    assert first.equals(read_ledger())
+    assert len(replays) == simulated > 0
+    for entry in (tmp_path / "cache").iterdir():
+        entry.write_bytes(b"damaged" + entry.stem.encode())
     assert read_ledger().equals(first)
-    assert len(replays) == 2
+    assert len(replays) == 2 * simulated
 
 
 @pytest.mark.slow

@@ -133,8 +133,10 @@ def chain(run):
 
 @pytest.fixture
 def slide(run):
-    bands = build_slide(run, compare=OPTION).bands
-    return {"dissatisfied cases": [read_number(band.totals["dissatisfied"].text) for band in bands]}
+    content = build_slide(run, compare=OPTION)
+    stories = {each.label.lower().removesuffix(" a year"): each.texts for each in content.outlook.figures[:2]}
+    shown = {label: [*map(read_number, texts)] for label, texts in stories.items()}
+    return shown | {"satisfied cases": content.satisfied}
 
 
 @pytest.fixture
@@ -210,9 +212,9 @@ def test_the_baseline_keeps_its_colour_although_it_is_not_listed_first(run):
 
 
 def test_a_comparison_shows_a_minor_queue_that_gets_longer(run):
-    assert build_slide(run, option=OPTION).locate_part(("queue", "wrapping")) == 2  # within its step
+    assert [stop.shows_queue for stop in build_slide(run, option=OPTION).stops] == [True, False]
     content = build_slide(run, compare=OPTION)
-    assert [column.kind for column in content.columns] == ["queue", "step", "queue", "step", "end"]
+    assert [stop.shows_queue for stop in content.stops] == [True, True]
     assert content.bands[1].cells[2].duration_min.judge() is WORSE
 
 
@@ -343,8 +345,8 @@ def test_a_delay_takes_equally_long_on_the_slide_on_the_live_page_and_in_the_les
     wait = content.bands[1].cells[content.locate_part(("delay", "interview"))].duration_min
     steps = permit_explorer.evaluate(option=SOONER).what_if.branch.steps
     assert [each.days * 24 * 60 for each in steps if each.kind == "delay"] == [pytest.approx(wait.value)]
-    assert content.headline in generate_lessons(permits.scenario)[0].animation["headline"]
-    assert wait.text in content.headline
+    assert content.change in generate_lessons(permits.scenario)[0].animation["headline"]
+    assert wait.text in content.change
 
 
 def test_pages_round_a_half_as_the_answer_does(opened, tmp_path):

@@ -9,7 +9,7 @@ from dataclasses import replace
 import polars as pl
 import pytest
 from tests.conftest import ROOT
-from tests.support.pages.slides import check_counts
+from tests.support.pages.slides import check_counts, check_layout, list_levels
 
 import journeysim
 from journeysim.branch import OwnRules
@@ -43,10 +43,15 @@ CASES = {
 def find_worst_point(run):
     slide = build_slide(run)
     check_counts(slide)
-    worst = slide.figures.worst
+    check_layout(slide)
+    worst, (tally,) = slide.figures.worst, slide.figures.tallies
+    assert worst in slide.flag.stretch.column.parts
+    assert worst == tally.find_lowest_rated()
+    assert list_levels(slide)[-1] == pytest.approx(1 - tally.dissatisfied.value)
+    assert any("worst moment" in note for note in slide.notes) == (not tally.has_scores_so_far)
+    assert not (run.has_own_rules and tally.has_scores_so_far)
     assert build_drawing_content(run.scenario.baseline_option.journey, run).worst == worst
-    part = slide.figures.tallies[0].parts[worst]
-    return worst, part.score.value
+    return worst, tally.parts[worst].score.value
 
 
 @pytest.mark.parametrize("name", CASES)

@@ -9,9 +9,10 @@ from tests.support.printed import format_run_tables
 
 from journeysim import load_journey, run
 from journeysim.report.drawing import build_drawing_content, build_slide
-from journeysim.report.drawing.formats import format_score
+from journeysim.report.drawing.formats import format_per_hundred, format_score
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.slide import lay_out_slide
+from journeysim.report.html.journey_picture import render_journey_picture
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -71,25 +72,34 @@ def test_the_table_names_the_worst_point_of_the_slide_and_not_the_lowest_score(b
     assert scores["advice"]["score_mean"].mean < scores["counter"]["score_mean"].mean
     assert content.figures.worst == ("queue", "counter")
     assert f"Worst point: {content.worst_point}." in format_run_tables(branch)
-    assert "The curve is lower at the queue for “Advice”, but far fewer are upset there." in content.notes
+
+
+def test_the_table_names_the_lowest_rated_step_among_those_that_upset_many(branch):
+    (tally,) = build_slide(branch).figures.tallies
+    advice, counter = (tally.parts["queue", place].score.value for place in ("advice", "counter"))
+    assert advice < counter
+    sentence = f"Lowest-rated step: the queue for “Counter”, with a mean score of {format_score(counter)}."
+    assert sentence in format_run_tables(branch)
 
 
 @pytest.mark.slow
-def test_both_drawings_label_the_worst_point_with_the_score_of_the_curve(branch):
+def test_both_drawings_label_the_worst_point_with_the_fall_of_the_curve(branch):
     content = build_slide(branch)
-    score = format_score(content.columns[content.worst].curve.scores[0])
+    assert content.flag.stretch.column.parts == (("queue", "counter"),)
+    fall = f"{format_per_hundred(content.flag.stretch.falls[0])} in 100 turn dissatisfied"
     blueprint = lay_out_drawing(build_drawing_content(branch.scenario.baseline_option.journey, branch))
-    assert f"worst point: mean score {score}" in list_texts(blueprint)
-    assert f"Worst point: mean score {score}," in " ".join(list_texts(lay_out_slide(content)))
-    assert "The curve is lower at the queue for “Advice”" in " ".join(list_texts(blueprint))
-    assert content.worst_point.endswith(score)
+    assert f"worst point: {fall}" in list_texts(blueprint)
+    assert f"Worst point: {fall}" in list_texts(lay_out_slide(content))
+    assert content.worst_point.endswith(fall)
 
 
+@pytest.mark.slow
 def test_a_part_that_outlasts_the_whole_journey_says_whom_it_covers(branch):
     content = build_slide(branch)
     *parts, whole = (cell.duration_min.value for cell in content.bands[0].cells)
     assert max(parts) > whole
-    assert "Each time covers" in " ".join(list_texts(lay_out_slide(content, with_heading=False)))
+    assert "Each time covers" in " ".join(list_texts(lay_out_slide(content)))
+    assert "Each time covers" in " ".join(render_journey_picture(branch).basis)
 
 
 @pytest.mark.slow
@@ -106,7 +116,8 @@ def test_a_wait_of_several_parts_has_one_share_of_dissatisfied_customers():
     share = slide.bands[0].cells[slide.worst].dissatisfied.value
     tally = slide.figures.tallies[0]
     assert share > tally.count_dissatisfied(slide.figures.worst) + 0.02
-    assert f" {100 * share:.0f} in 100 dissatisfied" in " ".join(list_texts(lay_out_slide(slide)))
+    fall = slide.flag.stretch.falls[0]
+    assert f"Worst point: {100 * fall:.0f} in 100 turn dissatisfied" in list_texts(lay_out_slide(slide))
     assert tally.count_dissatisfied(("queue", "sign")) > 0
     assert animated.bands[0].cells[animated.worst].dissatisfied.value == share
 
