@@ -17,6 +17,7 @@ from journeysim.report.drawing.content import (
 from journeysim.report.drawing.levels import CurveStretch, SatisfactionCurve, Slot
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, RouteKind
 from journeysim.report.drawing.shapes import (
+    NOTE_KINDS,
     Box,
     Drawing,
     Icon,
@@ -30,7 +31,7 @@ from journeysim.report.drawing.tally import PART_KINDS, Part
 from journeysim.statistics import Estimate
 
 ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
-SOLID = (PanelKind.STAGE, PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT, PanelKind.QUEUE)
+SOLID = (PanelKind.STAGE, PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT, PanelKind.QUEUE, *NOTE_KINDS)
 BARS = (PanelKind.PLANNED, PanelKind.SIMULATED, PanelKind.TAIL)
 TOLERANCE = 1e-4
 """Tolerance for overlaps, in inches."""
