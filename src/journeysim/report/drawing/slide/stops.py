@@ -138,9 +138,9 @@ def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Se
             text = _("{now} turn dissatisfied here instead of {before}").format(before=before, now=now)
             return Flag(stretches[number], text, change)
     worst = next((each for each in stretches if each.column.is_worst), None)
-    if worst is None or figures.worst is None:
+    if worst is None:
         return None
     text = _("Worst point: {n} in 100 turn dissatisfied")
     if len(bands) > 1:
         text = _("Worst point") if figures.tallies[1].worst == figures.worst else _("Worst point before")
-    return Flag(worst, text.format(n=format_per_hundred(figures.tallies[0].falls[figures.worst])), WORSE)
+    return Flag(worst, text.format(n=format_per_hundred(worst.falls[0])), WORSE)
