@@ -33,8 +33,8 @@ from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 _ALL = "all"
 _MAX_LINES = 99
 """The length that ``--details`` aims at, which leaves room for a note within 100 lines."""
-_CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2, 1)
-"""How many steps and staff groups it lists for each option: the first number that fits."""
+_CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2, 1, 0)
+"""How many steps and staff groups it lists for each option: the first number that fits, or else one."""
 _RECORD_ROWS = 10
 _MAX_NAME_WIDTH = 30
 
@@ -104,12 +104,15 @@ class TableRequest:
             changes = [] if "changes" in names else build_changes_tables(run)
             return _format_blocks(above, [main, *changes, *named], earlier)
         caption = _("{table} (± 95% confidence interval)").format(table=main.caption)
-        for count in _CHANGES_PER_OPTION:
+
+        def format_with(count: int | None) -> list[str]:
             tables = [replace(main, caption=caption), *build_changes_tables(run, count)]
-            blocks = _format_blocks(above, tables, earlier)
+            return _format_blocks(above, tables, earlier)
+
+        for blocks in map(format_with, _CHANGES_PER_OPTION):
             if len("\n\n".join([earlier.rstrip(), *blocks, "names"]).splitlines()) <= _MAX_LINES:
-                break
-        return blocks
+                return blocks
+        return format_with(1)
 
 
 def _format_title(run: Run) -> str:

@@ -32,7 +32,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
     The option that the answer is about is compared with the baseline. The result is None if the run has no
     cases to follow.
     """
-    if not can_draw_slide(run) or (content := _build_content(run)) is None:
+    if not can_draw_slide(run) or (content := build_answer_slide(run)) is None:
         return None
     sentence = capitalise(content.summary)
     if len(content.bands) > 1 and content.worst_point:
@@ -64,7 +64,8 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
     )
 
 
-def _build_content(run: Run) -> SlideContent | None:
+def build_answer_slide(run: Run) -> SlideContent | None:
+    """Collect the slide of the option that the answer is about, or return None if no case ends."""
     subject = find_pictured_option(run)
     others = {each.name for each in run.scenario.options} - {run.scenario.baseline}
     for compare in dict.fromkeys((subject if subject in others else None, None)):

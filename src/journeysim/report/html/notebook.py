@@ -42,7 +42,7 @@ from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.language.python_terms import name_arguments
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.slide import can_draw_slide, lay_out_slide
-from journeysim.report.html.journey_picture import _build_content
+from journeysim.report.html.journey_picture import build_answer_slide
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure, use_default_style
 from journeysim.scenario.scenario import Scenario
@@ -162,7 +162,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 def _render_picture(run: Run) -> list[str]:
     """Render each page of the report's journey picture as an image, or nothing if the run has none."""
     try:
-        content = _build_content(run) if can_draw_slide(run) else None
+        content = build_answer_slide(run) if can_draw_slide(run) else None
     except JourneySimError:
         return []  # the answer is worth showing even if the run cannot be simulated again
     if content is None:
