@@ -191,5 +191,7 @@ def lay_out_totals(content: SlideContent, end: Box, bottom: float) -> list[TextB
         _show(time, "{}" if time.judge() else _("in {time}").format(time="{}")),
     )
     stack = [_fit(each, 11 if end.width > 1.5 else 9, end.width - 0.06) for each in entries]
-    stack.append((wrap_to_width(content.overall, Font(8), end.width - 0.4), Font(8), TextRole.FAINT))
+    stack.append(
+        (wrap_to_width(content.overall, Font(8), min(end.width - 0.06, 1.3)), Font(8), TextRole.FAINT)
+    )
     return stack_texts(stack, end.middle, bottom - measure_stack_height(stack) - 0.1, align=Align.CENTRE)

@@ -25,10 +25,6 @@ class Stretch:
     falls: tuple[float, ...]  # the net share of all customers that becomes dissatisfied here
     levels: tuple[float, ...]  # the share that is satisfied afterwards
 
-    def count_upset(self) -> tuple[int, ...]:
-        """Return how many of 100 turn dissatisfied here, which is 0 where more are won back."""
-        return tuple(max(round(100 * fall), 0) for fall in self.falls)
-
 
 @dataclass(frozen=True)
 class Stop:
@@ -134,9 +130,7 @@ def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Se
         sign = 1 if change is WORSE else -1
         gaps = {number: sign * (each.falls[1] - each.falls[0]) for number, each in enumerate(stretches)}
         if (number := find_steepest(gaps, figures.tallies[0].cases)) is not None:
-            before, now = stretches[number].count_upset()
-            text = _("{now} turn dissatisfied here instead of {before}").format(before=before, now=now)
-            return Flag(stretches[number], text, change)
+            return Flag(stretches[number], _describe_parting(stretches[number]), change)
     worst = next((each for each in stretches if each.column.is_worst), None)
     if worst is None:
         return None
@@ -144,3 +138,12 @@ def choose_flag(figures: JourneyFigures, stretches: Sequence[Stretch], bands: Se
     if len(bands) > 1:
         text = _("Worst point") if figures.tallies[1].worst == figures.worst else _("Worst point before")
     return Flag(worst, text.format(n=format_per_hundred(worst.falls[0])), WORSE)
+
+
+def _describe_parting(stretch: Stretch) -> str:
+    """Compare the options' falls or, if either curve rises here, say how far apart they move."""
+    before, now = (round(100 * fall) for fall in stretch.falls)
+    if min(before, now) >= 0:
+        return _("Turn dissatisfied here: {now} instead of {before}").format(before=before, now=now)
+    text = _("{n} more are satisfied after this") if now < before else _("{n} fewer are satisfied after this")
+    return text.format(n=abs(now - before))
