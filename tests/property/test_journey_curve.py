@@ -92,8 +92,7 @@ def test_unscaled_curve_ends_at_the_satisfied_share_of_the_cases_that_it_draws(d
             drawn.height
             == own.filter(began.is_between(*drawn.select(a=began.min(), b=began.max()).row(0))).height
         )
-        falls = sum_changes(rows, 0.0, has_scores=True)
-        assert 1 - sum(falls.values()) == pytest.approx(count_satisfied(drawn)), need
+        assert 1 - tally.sampled_dissatisfied == pytest.approx(count_satisfied(drawn)), need
         # Cases of the warm-up can only pull the curve further down, to the share of all that end in the run.
         end = 1 - sum(tally.sampled_falls.values())
         answer = run.baseline.by("need")[need]["good_cases_fraction"].mean
@@ -112,7 +111,7 @@ def test_drawn_curve_ends_at_the_answer_and_says_so_if_it_is_scaled(draw, days, 
         answer = run.baseline.by("need")[need]["good_cases_fraction"].mean
         assert list_levels(slide)[-1] == pytest.approx(answer), need
         assert slide.satisfied == (round(100 * answer),)
-        gap = abs(1 - sum(slide.figures.tallies[0].sampled_falls.values()) - answer)
+        gap = abs(1 - slide.figures.tallies[0].sampled_dissatisfied - answer)
         assert any("is scaled" in note for note in slide.notes) == (gap >= 0.015)
 
 
