@@ -30,6 +30,7 @@ from journeysim.report.drawing.slide.grid import (
 from journeysim.report.drawing.slide.icons import build_icon
 from journeysim.report.drawing.slide.labels import (
     choose_font,
+    measure_longest_word,
 )
 from journeysim.report.drawing.slide.stops import Stop
 
@@ -66,7 +67,7 @@ def lay_out_headings(
     is_wide, has_notes = len(stops) <= FEW_STOPS, any(any(each.notes) for each in columns)
     font = choose_font(names, widths, Font(17 if is_wide else 11 if has_notes else 13, bold=True), 2)
     if font is None or font.size < 9:
-        font = choose_font(names, widths, Font(9, bold=True), 3) or Font(8, bold=True)
+        font = choose_font(names, widths, Font(9, bold=True), 3) or _choose_narrow_font(names, widths)
     icon = (0.36 if is_wide else 0.21) * has_icons
     y = bottom = top + BAR + 0.05 + 1.35 * icon
     for stop, name, box in zip(stops, names, boxes, strict=True):
@@ -80,3 +81,11 @@ def lay_out_headings(
     if bars := [*lay_out_conversations(talks, bottom + 0.02)]:
         shapes, bottom = [*shapes, *bars], bottom + 0.02 + BAR_HEIGHT
     return shapes, bottom + (0.12 if is_wide else 0.04)
+
+
+def _choose_narrow_font(names: Sequence[str], widths: Sequence[float]) -> Font:
+    """Return the first of the smallest fonts in which no word must be split, or else the narrowest."""
+    for font in (Font(8, bold=True), Font(8), Font(7)):
+        if all(measure_longest_word(name, font) <= width for name, width in zip(names, widths, strict=True)):
+            break
+    return font

@@ -37,6 +37,7 @@ from journeysim.report.drawing.slide.labels import (
 from journeysim.report.drawing.slide.satisfaction import split_stop
 from journeysim.report.drawing.slide.stops import Stop
 from journeysim.report.drawing.slide.story import SlideContent
+from journeysim.report.drawing.tally import MIN_FALL
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _BACK_OFFICE_SIZE = 9
@@ -191,7 +192,10 @@ def lay_out_totals(content: SlideContent, end: Box, bottom: float) -> list[TextB
         _show(time, "{}" if time.judge() else _("in {time}").format(time="{}")),
     )
     stack = [_fit(each, 11 if end.width > 1.5 else 9, end.width - 0.06) for each in entries]
-    stack.append(
-        (wrap_to_width(content.overall, Font(8), min(end.width - 0.06, 1.3)), Font(8), TextRole.FAINT)
-    )
+    remarks, as_is = [content.overall], content.bands[0]
+    finished, before = band.totals["finished"], as_is.totals["finished"]
+    if not finished.judge() and abs(finished.value - before.value) >= 2 * MIN_FALL:  # large, but not clear
+        remarks.insert(0, _("{subject}: {text}").format(subject=as_is.title, text=text.format(before.text)))
+    width = min(end.width - 0.06, 1.3)
+    stack += [(wrap_to_width(each, Font(8), width), Font(8), TextRole.FAINT) for each in remarks]
     return stack_texts(stack, end.middle, bottom - measure_stack_height(stack) - 0.1, align=Align.CENTRE)
