@@ -73,7 +73,7 @@ def test_the_curve_carries_on_across_rows():
 
 @pytest.mark.slow
 def test_with_several_needs_the_curve_is_that_of_the_flagged_point():
-    journey = make_desks(6, 40)
+    journey = make_desks(9, 40)
     journey["touchpoints"]["desk 0"]["next"] = "leave"
     journey["needs"] = {"stamp": {"share": 0.6, "start": "desk 0"}, "deed": {"share": 0.4, "start": "desk 1"}}
     run = simulate(journey)
