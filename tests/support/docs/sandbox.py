@@ -41,6 +41,9 @@ SMALLER_FILES = {
     "scenarios/advisers-help.yaml": (
         (r"^market: .*", "market: {customers: 600, months: 2, warm_up_months: 1}\nreplications: 2"),
     ),
+    "scenarios/how-many-tellers.yaml": (
+        (r"^market: .*", "market: {customers: 1000, months: 1, warm_up_months: 1}\nreplications: 2"),
+    ),
     "scenarios/queue-times.yaml": ((r"months: 12}", "months: 1, warm_up_months: 1}\nreplications: 2"),),
     "lessons/*.yaml": ((r"^market:(\n .*)+$|^year.*$", ""),),
     "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  volume_factor: 0.1"),),

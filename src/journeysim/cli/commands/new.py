@@ -29,6 +29,7 @@ _BEST = [
     f"scenarios/{name}"
     for name in (
         "open-an-account",
+        "how-many-tellers",
         "queue-times",
         "advisers-help",
         "lunch-hour",
