@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from itertools import cycle, pairwise
-from typing import Any, NamedTuple
+from typing import Any
 
 import numpy as np
 from matplotlib.figure import Figure
@@ -19,9 +19,20 @@ from journeysim.language import Language, _, use_language
 from journeysim.metric_table import LINKS
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.formats import label_baseline
-from journeysim.report.figures.board import BANNER, MARGIN, NO_TONE, PALE, STRONG, WIDTH, Board, open_board
+from journeysim.report.figures.board import (
+    BANNER,
+    MARGIN,
+    NO_TONE,
+    PALE,
+    SOFT,
+    STRONG,
+    WIDTH,
+    Board,
+    open_board,
+)
 from journeysim.report.figures.chain_content import get_drawn_value
 from journeysim.report.figures.sweep_content import Point, SweepContent, build_sweep_content
+from journeysim.report.figures.sweep_labels import Box, cover_line, find_label_place
 from journeysim.report.line_scales import choose_levels
 from journeysim.report.sheet import compute_dodge_offsets, format_axis_numbers
 from journeysim.utils.text_tables import measure_display_width
@@ -35,41 +46,16 @@ from journeysim.utils.tones import (
 )
 from journeysim.utils.units import FloatArray
 
-_FLOOR, _CEILING, _INSET, _LABEL_WIDTH = 2.3, 5.3, 0.6, 1.15
-_AXIS_WIDTH, _DODGE = 0.5, 0.16
-"""The room for the numbers of a vertical axis, and the most by which variants stand apart at one value."""
+_FLOOR, _CEILING, _TICKS, _LABEL_WIDTH = 2.25, 5.5, 1.68, 1.15
+_AXIS_WIDTH, _INSET, _DODGE = 0.58, 0.33, 0.16
+"""The room for an axis's numbers and beside the outer points, and the most by which variants stand apart."""
 _LINE_MARKERS = "^vPX<>*"
 """Shapes that tell several lines apart without their colours. Dots and diamonds are taken."""
 _RING: Mapping[str, Any] = {"color": GOOD_COLOUR, "mfc": "none", "size": 24}
 _RANGE: Mapping[str, Any] = {"color": NO_TONE.colour_on_dark, "marker": "s"}
+_GRID_LAYER, _LEAST_ABBREVIATED, _FEW_POINTS = 0.5, 10_000, 5
 _Styles = Mapping[str, Mapping[str, Any]]
-_HALF_LINE, _MARK_RADIUS = 0.12, 0.09
-
-
-class _Box(NamedTuple):
-    """The room that something takes in a panel."""
-
-    x: float
-    y: float
-    half_width: float = 0.02
-    half_height: float = 0.02
-
-    def is_clear_of(self, others: Sequence[_Box]) -> bool:
-        return all(
-            abs(self.x - each.x) > self.half_width + each.half_width
-            or abs(self.y - each.y) > self.half_height + each.half_height
-            for each in others
-        )
-
-
-class _Spot(NamedTuple):
-    """Where a point stands in a panel, and what its label says."""
-
-    x: float
-    y: float
-    band: FloatArray  # the heights of its range
-    cell: Cell
-    gap: float  # between the point and its label
+_HALF_LINE, _MARK_RADIUS, _LABEL_COLUMNS = 0.11, 0.09, 14
 
 
 def plot_sweep(
@@ -77,8 +63,8 @@ def plot_sweep(
 ) -> Figure:
     """Plot the main results against the first swept key, with a line for each variant or further value.
 
-    Every axis but that of retention includes zero. Variants stand slightly apart at each value and have
-    numbered axes, since only the first one's points are labelled. A `ValueError` is raised without a sweep.
+    Every panel has a numbered axis that includes zero. Variants stand slightly apart at each value, and only
+    the first one's points are labelled. A `ValueError` is raised without a sweep.
     """
     with (
         use_language(result.scenario.spoken(language)),
@@ -101,9 +87,10 @@ def plot_sweep(
                 middle, width, row = (left + right) / 2, right - left - 0.3, first[key].row
                 board.draw_banner(left, right, BANNER, _(LINKS[row.link]))
                 board.write(middle, BANNER - 0.4, row.label, 16, width, lines=2, va="top")
-                board.write(middle, _FLOOR - 0.88, content.key, 15, width, lines=2, va="top")
-                room = _AXIS_WIDTH * content.has_variants
-                places = _place_points(content.points, left + room + _INSET, right - _INSET)
+                board.write(
+                    middle + _AXIS_WIDTH / 2, _TICKS - 0.26, content.key, 15, width - 0.3, lines=2, va="top"
+                )
+                places = _place_points(content.points, left + _AXIS_WIDTH + _INSET, right - _INSET - 0.1)
                 _draw_panel(board, content, key, styles, places)
     return figure
 
@@ -128,7 +115,7 @@ def _place_points(points: Sequence[Point], left: float, right: float) -> dict[Po
     """Return the position of each point. Those outside the grid stand to its left."""
     apart = [*dict.fromkeys(each.line for each in points if each.place is None)]
     places = sorted({each.place for each in points if each.place is not None})
-    step = (right - left) / (len(apart) + min(len(places), 3))
+    step = (right - left) / (len(apart) + min(len(places) - 1, 3))
     return {
         each: left + step * apart.index(each.line)
         if each.place is None
@@ -144,59 +131,53 @@ def _draw_panel(
     cells = {each: panel.row.cells[each.option] for each, panel in panels.items()}
     ranges = {each: panel.ranges.get(each.option, ()) for each, panel in panels.items()}
     panel = panels[content.points[0]]
-    values = np.concatenate([[panel.origin, *map(get_drawn_value, cells.values())], *ranges.values()])
+    values = np.concatenate([[0], *ranges.values(), [*map(get_drawn_value, cells.values())]])
     low = np.nanmin(values)
-    if panel.origin:  # a short axis of retention grows downwards, so that it stays below 100%
-        low = min(low, np.nanmax(values) - panel.least_scale)
-    gaps = {each: 0.33 + 0.2 * cell.text.count("\n") for each, cell in cells.items()}
-    # A loss is labelled below its point, which needs room above the ticks.
-    floor = _FLOOR + max(
-        (2 * gaps[each] - 0.4 for each in x if cells[each].value < panel.origin), default=0.0
-    )
-    high = max(np.nanmax(values), low + panel.least_scale)
-    levels = choose_levels([low, high]) if content.has_variants else [low, high]
-    scale = (levels[0], levels[-1]), (floor, _CEILING)
-    y = {each: float(np.interp(get_drawn_value(cell), *scale)) for each, cell in cells.items()}
-    ends, zero = (min(x.values()), max(x.values())), float(np.interp(panel.origin, *scale))
-    if content.has_variants:
-        numbers = _format_levels(levels, panel.row)
-        _draw_axis(board, ends[0] - 0.4, ends[1] + 0.3, numbers, np.interp(levels, *scale))
-    board.draw_line([ends[0] - 0.3, ends[1] + 0.3], [zero] * 2, BASELINE_COLOUR)
-    dodged, weight = _dodge_variants(x, [*content.panels]), 0.6 if content.has_variants else 1.0
-    taken = _draw_lines(board, styles, dodged, y, 3 * weight)
-    taken.append(_Box(sum(ends) / 2, zero, (ends[1] - ends[0]) / 2 + 0.3))
-    order = sorted(x, key=lambda each: (not each.is_recommended, not each.is_baseline, x[each] not in ends))
-    spots = {
-        each: _Spot(x[each], y[each], np.interp(ranges[each], *scale), cells[each], gaps[each])
-        for each in order
+    levels = choose_levels([low, max(np.nanmax(values), low + panel.least_scale)])
+    scale = (levels[0], levels[-1]), (_FLOOR, _CEILING)
+    left, right = min(x.values()) - _INSET, max(x.values()) + _INSET - 0.1
+    _draw_axis(board, left, right, _format_levels(levels, panel.row), np.interp(levels, *scale))
+    zero = float(np.interp(0, *scale))
+    board.draw_line([left, right], [zero] * 2, BASELINE_COLOUR, zorder=_GRID_LAYER)
+
+    weight = 0.6 if content.has_variants else 1.0
+    dots = {
+        each: Box(
+            at,
+            float(np.interp(get_drawn_value(cells[each]), *scale)),
+            *[_MARK_RADIUS * weight * (2 if each.is_recommended else 1)] * 2,
+        )
+        for each, at in _dodge_variants(x, [*content.panels]).items()
     }
-    for point, spot in spots.items():
-        style = styles[content.baseline if point.is_baseline else point.line]
-        _draw_point(board, point, style, (dodged[point], spot.y), spot.band, weight)
-        if not np.isnan(spot.y):
-            radius = _MARK_RADIUS * weight * (2 if point.is_recommended else 1)
-            taken.append(_Box(dodged[point], spot.y, radius, radius))
-        if spot.band.size:
-            taken.append(_Box(dodged[point], spot.band.mean(), _MARK_RADIUS, np.ptp(spot.band) / 2))
-    taken += _write_ticks(board, {x[each]: each.tick for each in order if each.tick})
-    # Labels keep out of the neighbouring panels and off the numbers of the axis.
-    left = ends[0] - (0.45 if content.has_variants else _INSET)
-    taken += [_Box(side, zero, 0, np.inf) for side in (left, ends[1] + _INSET)]
-    labelled = {each: spot for each, spot in spots.items() if each.variant == content.points[0].variant}
-    _label_points(board, labelled, taken, panel.row.link, zero, 13 if content.has_variants else 16)
+    taken = _draw_lines(board, styles, dots, 3 * weight)
+    ends = min(x.values()), max(x.values())
+    order = sorted(x, key=lambda each: (not each.is_recommended, not each.is_baseline, x[each] not in ends))
+    avoided = [Box(0, zero, np.inf)]
+    for point in order:
+        style, band = (
+            styles[content.baseline if point.is_baseline else point.line],
+            np.interp(ranges[point], *scale),
+        )
+        _draw_point(board, point, style, dots[point], band, weight)
+        if band.size:
+            avoided.append(Box(dots[point].x, band.mean(), _MARK_RADIUS, np.ptp(band) / 2))
+    taken += (dot for dot in dots.values() if not math.isnan(dot.y))
+    _write_ticks(board, {x[each]: each.tick for each in order if each.tick})
+    # Labels keep off the axis, the next panel, the ticks and the heading.
+    taken += [Box(side, 0, 1, np.inf) for side in (left - 1, right + 1.22)]
+    taken += [Box(0, band, np.inf, 0.3) for band in (_TICKS, _CEILING + 0.75)]
+    labelled = {each: dots[each] for each in order if each.variant == content.points[0].variant}
+    size = 13 if len(dots) > _FEW_POINTS else 15
+    _label_points(board, labelled, cells, taken, avoided, panel.row.link, size)
 
 
-def _draw_lines(
-    board: Board, styles: _Styles, x: Mapping[Point, float], y: Mapping[Point, float], width: float
-) -> list[_Box]:
+def _draw_lines(board: Board, styles: _Styles, dots: Mapping[Point, Box], width: float) -> list[Box]:
     """Draw the lines, and return the room that they take."""
-    taken: list[_Box] = []
+    taken: list[Box] = []
     for name, style in styles.items():
-        line = [each for each in x if each.line == name and each.place is not None]
-        board.draw_line([x[each] for each in line], [y[each] for each in line], style["color"], width)
-        for start, end in pairwise((x[each], y[each]) for each in line):
-            if (length := math.dist(start, end)) > 0:
-                taken += (_Box(*at) for at in np.linspace(start, end, math.ceil(length / 0.04)).tolist())
+        line = [dot for point, dot in dots.items() if point.line == name and point.place is not None]
+        board.draw_line([dot.x for dot in line], [dot.y for dot in line], style["color"], width)
+        taken += (box for start, end in pairwise(line) for box in cover_line(start[:2], end[:2]))
     return taken
 
 
@@ -205,7 +186,7 @@ def _measure(text: str, size: float) -> float:
     return min(max(map(measure_display_width, text.split("\n"))) * size / 102, _LABEL_WIDTH)
 
 
-def _write_ticks(board: Board, ticks: Mapping[float, str]) -> list[_Box]:
+def _write_ticks(board: Board, ticks: Mapping[float, str]) -> None:
     """Write the ticks on one row, smaller if they are close. Those that still collide are left out."""
     fitting = (
         1.6 * (right - left) / (_measure(ticks[left], 1) + _measure(ticks[right], 1))
@@ -213,66 +194,66 @@ def _write_ticks(board: Board, ticks: Mapping[float, str]) -> list[_Box]:
     )
     size = max(min([16, *fitting]), 11)
     room = max(0.9 * min(np.diff(sorted(ticks)), default=_LABEL_WIDTH), _LABEL_WIDTH / 2)
-    taken: list[_Box] = []
+    taken: list[Box] = []
     for x, text in ticks.items():
-        box = _Box(x, _FLOOR - 0.62, min(_measure(text, size), room) / 2 + 0.01, _HALF_LINE)
+        box = Box(x, _TICKS, min(_measure(text, size), room) / 2 + 0.01, _HALF_LINE)
         if box.is_clear_of(taken):
             board.write(box.x, box.y, text, size, min(room, _LABEL_WIDTH), lines=2)
             taken.append(box)
-    return taken
 
 
 def _label_points(
-    board: Board, spots: Mapping[Point, _Spot], taken: list[_Box], link: str, zero: float, size: float
+    board: Board,
+    dots: Mapping[Point, Box],
+    cells: Mapping[Point, Cell],
+    taken: list[Box],
+    avoided: Sequence[Box],
+    link: str,
+    size: float,
 ) -> None:
-    """Write each point's figure in the first free place beside it, if there is one."""
-    size *= 0.87 if any(measure_display_width(each.cell.text) > 6 for each in spots.values()) else 1
-    written: list[_Spot] = []
-    for point, spot in spots.items():
-        text = spot.cell.text
-        if not text or any(_is_crowded(spot, each) for each in written):
+    """Write each point's figure by its dot, if there is room. One without a dot stands at the top."""
+    size *= 0.87 if any(measure_display_width(cells[each].text) > 6 for each in dots) else 1
+    dots = {point: dot._replace(y=_CEILING) if math.isnan(dot.y) else dot for point, dot in dots.items()}
+    written: list[Point] = []
+    for point, dot in dots.items():
+        text = cells[point].text
+        # Dots that cover one another share the label of the first.
+        twins = [each for each in dots if math.dist(dots[each][:2], dot[:2]) < _MARK_RADIUS / 2]
+        if not text or any(each in twins for each in written):
             continue
-        places = _list_label_places(spot, [*spots.values()], _measure(text, size) / 2, zero)
-        if box := next((each for each in places if each.is_clear_of(taken)), None):
-            style = _choose_label_style(point, TONES.get(spot.cell.judgement) if link == "money" else None)
-            board.write(box.x, box.y, text, size, _LABEL_WIDTH, lines=1 + (" " in text), **style)
-            written.append(spot)
-            taken.append(box)
+        lines = 1 + (measure_display_width(text) > _LABEL_COLUMNS)
+        label = Box(0, 0, _measure(text, size) / 2 + 0.02, _HALF_LINE * (lines + text.count("\n")))
+        rivals = [dots[each] for each in dots if each not in twins]
+        if place := find_label_place(label, dot, rivals, taken, avoided):
+            box, leader = place
+            style = _choose_label_style(point, TONES.get(cells[point].judgement) if link == "money" else None)
+            board.draw_line([each.x for each in leader], [each.y for each in leader], SOFT, 1, zorder=1.5)
+            _clear_grid(board, box)
+            board.write(box.x, box.y, text, size, _LABEL_WIDTH, lines=lines, **style)
+            written.append(point)
+            taken += [box, *leader]
 
 
-def _is_crowded(spot: _Spot, other: _Spot) -> bool:
-    """Return whether a point's label would repeat another's, or could be mistaken for it."""
-    if spot.x == other.x:
-        return spot.cell.text == other.cell.text
-    return math.dist(spot[:2], other[:2]) < 3 * _MARK_RADIUS
-
-
-def _list_label_places(spot: _Spot, spots: Sequence[_Spot], half_width: float, zero: float) -> list[_Box]:
-    """Return the places for a label, best first: above or below its point, beside it, and further out."""
-    y = float(np.nan_to_num(spot.y, nan=_CEILING))
-    neighbours = [each.y - y for each in spots if each.x == spot.x]
-    sides = _list_free_sides(-spot.gap if y < zero else spot.gap, neighbours)
-    shifts = [share * half_width for share in (0, 0.5, -0.5, 1, -1)]
-    near, far = (
-        [(shift, _clear_range(y, reach * side, spot.band)) for shift in shifts for side in sides]
-        for reach in (1, 1.7)
+def _clear_grid(board: Board, box: Box) -> None:
+    """Hide the grid lines behind a label, but not a range."""
+    across, heights = (
+        [box.x - box.half_width, box.x + box.half_width],
+        (box.y - box.half_height, box.y + box.half_height),
     )
-    beside = [(sign * (half_width + 2 * _MARK_RADIUS), y) for sign in (1, -1)]
-    half_height = _HALF_LINE * (1 + 2 * spot.cell.text.count("\n"))
-    return [_Box(spot.x + shift, at, half_width, half_height) for shift, at in (*near, *beside, *far)]
+    board.axes.fill_between(across, *heights, color="white", lw=0, zorder=_GRID_LAYER + 0.1)
 
 
 def _draw_point(
     board: Board,
     point: Point,
     style: Mapping[str, Any],
-    place: tuple[float, float],
+    dot: Box,
     band: FloatArray,
     weight: float,
 ) -> None:
     """Draw a point with its range and any ring, at ``weight`` times their usual size."""
-    x, y = place
-    board.draw_line([x] * band.size, band, _RANGE["color"], 14 * weight, zorder=1, solid_capstyle="butt")
+    x, y = dot[:2]
+    board.draw_line([x] * band.size, band, _RANGE["color"], 10 * weight, zorder=1, solid_capstyle="butt")
     board.draw_mark(x, y, 11 * weight, **style)
     if point.is_recommended:
         board.draw_mark(x, y, **{**_RING, "size": _RING["size"] * weight})
@@ -281,18 +262,18 @@ def _draw_point(
 def _format_levels(levels: Sequence[float], row: AnswerRow) -> list[str]:
     """Return the numbers of an axis, written like the row's own."""
     written = "".join(cell.text for cell in row.cells.values())
-    if row.link != "money":
+    if (largest := max(map(abs, levels))) < _LEAST_ABBREVIATED and row.link != "money":
         return [text + "%" * ("%" in written) for text in format_axis_numbers(levels)]
     is_saving = levels[-1] <= 0 and "−" not in written  # the row's label then replaces the minus signs
-    return ["−" * (each < 0 and not is_saving) + format_amount(abs(each)) for each in levels]
+    return ["−" * (each < 0 and not is_saving) + format_amount(abs(each), scale=largest) for each in levels]
 
 
 def _draw_axis(board: Board, left: float, right: float, numbers: Sequence[str], heights: FloatArray) -> None:
     """Draw a vertical axis with a number and a grid line at each level."""
     board.draw_line([left] * 2, heights[[0, -1]], BASELINE_COLOUR)
     for text, y in zip(numbers, heights, strict=True):
-        board.draw_line([left, right], [y] * 2, PALE, zorder=0.5)
-        board.write(left - 0.07, y, text, 13, _AXIS_WIDTH + 0.3, ha="right")
+        board.draw_line([left, right], [y] * 2, PALE, zorder=_GRID_LAYER)
+        board.write(left - 0.07, y, text, 12, _AXIS_WIDTH, ha="right")
 
 
 def _dodge_variants(x: Mapping[Point, float], variants: Sequence[str]) -> dict[Point, float]:
@@ -300,19 +281,6 @@ def _dodge_variants(x: Mapping[Point, float], variants: Sequence[str]) -> dict[P
     nearest = float(min(np.diff(sorted({*x.values()})), default=1.0))
     offsets = compute_dodge_offsets(len(variants), min(_DODGE * len(variants), 0.7 * nearest, 0.8))
     return {point: at + offsets[variants.index(point.variant)] for point, at in x.items()}
-
-
-def _list_free_sides(offset: float, neighbours: Sequence[float]) -> list[float]:
-    """Return the offsets, preferred first, at which a label is not nearer to another line's point."""
-    near = [each for each in neighbours if abs(each) < 2 * abs(offset)]
-    return [side for side in (offset, -offset) if all(side * each <= 0 for each in near)]
-
-
-def _clear_range(y: float, offset: float, band: FloatArray) -> float:
-    """Return the height of a label at an offset from its point, or further out if it would hide the range."""
-    if offset > 0:
-        return float(max([y, *(band - 0.1)]) + offset)
-    return float(min([y, *(band + 0.1)]) + offset)
 
 
 def _choose_label_style(point: Point, tone: Tone | None) -> Mapping[str, Any]:
