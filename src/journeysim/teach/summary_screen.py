@@ -61,5 +61,5 @@ def build_summary_data(record: Mapping[str, Any]) -> dict[str, Any] | None:
         "footer": content.footer,
         "picture": image.source,
         "alt": image.alt,
-        "halves": image.halves,
+        "narrow_picture": image.narrow_source,
     }

@@ -70,14 +70,17 @@ def test_the_lesson_states_the_mean_wait_of_its_town_and_chain(taught):
     assert waits in lesson["chain"]["alt"]
 
 
-def test_a_phone_stacks_the_towns_and_the_halves_of_the_chain(taught, opened):
+def test_a_phone_stacks_the_towns_and_shows_the_narrow_chain(taught, opened):
     page = opened((taught[0] / "lesson.html").as_uri(), 390, 844, reduced_motion="reduce")
-    for screen, parts in (("town", ("#town .first", "#town .second")), ("chain", ("#chain", "#chain-rest"))):
-        go_to(page, screen)
-        wait_for_frames(page)
-        upper, lower = (page.locator(part).bounding_box() for part in parts)
-        assert upper["x"] == lower["x"] < 390 - lower["width"] < 100
-        assert lower["y"] == pytest.approx(upper["y"] + upper["height"], abs=1)
+    go_to(page, "town")
+    wait_for_frames(page)
+    upper, lower = (page.locator(part).bounding_box() for part in ("#town .first", "#town .second"))
+    assert upper["x"] == lower["x"] < 390 - lower["width"] < 100
+    assert lower["y"] == pytest.approx(upper["y"] + upper["height"], abs=1)
+    go_to(page, "chain")
+    wait_for_frames(page)
+    chain = page.locator("#narrow-chain").bounding_box()
+    assert page.locator("#chain").is_hidden() and 290 < chain["width"] < 390 < chain["height"]
 
 
 def test_the_year_doubts_a_gain_that_the_answer_doubts():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache
@@ -34,8 +35,8 @@ _MEASURING_SIZE = 100
 class Board:
     """Axes on which text is wrapped and shrunk to fit, and scaled with the picture."""
 
-    def __init__(self, axes: Axes, scale: float) -> None:
-        self.axes, self.scale = axes, scale
+    def __init__(self, axes: Axes, scale: float, width: float = WIDTH) -> None:
+        self.axes, self.scale, self.width = axes, scale, width
 
     def write(
         self, x: float, y: float, text: str, size: float, width: float, *, lines: int = 1, **style: Any
@@ -92,25 +93,28 @@ class Board:
         yield
         lines = [line for text in self.axes.texts[first:] for line in text.get_text().splitlines()]
         if key := join_sentences(map(add_full_stop, explain_marks(lines))):
-            self.write(MARGIN, KEY, key, 13, WIDTH - 2 * MARGIN, ha="left", color=OPTION_COLOUR)
+            count = math.ceil(WIDTH / self.width)
+            self.write(
+                MARGIN, KEY, key, 13, self.width - 2 * MARGIN, lines=count, ha="left", color=OPTION_COLOUR
+            )
 
-    def draw_legend(self, marks: Mapping[str, Mapping[str, Any]]) -> None:
+    def draw_legend(self, marks: Mapping[str, Mapping[str, Any]], y: float = LEGEND) -> None:
         """Draw a line of names, each after a mark in its style."""
         x = MARGIN
         for at, (name, style) in enumerate(marks.items()):
-            self.draw_mark(x + 0.13, LEGEND, **style)
-            room = max((WIDTH - x) / (len(marks) - at) - 0.7, 0.5)
-            x += 0.7 + self.write(x + 0.38, LEGEND, name, 16, room, lines=2, ha="left", color=OPTION_COLOUR)
+            self.draw_mark(x + 0.13, y, **style)
+            room = max((self.width - x) / (len(marks) - at) - 0.7, 0.5)
+            x += 0.7 + self.write(x + 0.38, y, name, 16, room, lines=2, ha="left", color=OPTION_COLOUR)
 
 
 @contextmanager
 def open_board(
-    ax: AxesLike | None, bottom: float = 0.0, top: float = HEIGHT
+    ax: AxesLike | None, bottom: float = 0.0, top: float = HEIGHT, width: float = WIDTH
 ) -> Iterator[tuple[Figure, Board]]:
     """Yield a new figure with its board, or a board in the place of the caller's axes."""
     with use_own_style():
         if ax is None:
-            figure: Figure = OwnFigure((WIDTH, top - bottom))
+            figure: Figure = OwnFigure((width, top - bottom))
             axes = figure.add_axes((0, 0, 1, 1))
         else:
             target = parse_target_axes(ax)
@@ -120,6 +124,6 @@ def open_board(
                 other.set_axis_off()
             # The picture's colours need white paper, whatever the colour of the caller's figure.
             axes.axhspan(bottom, top, color="white", linewidth=0, zorder=0)
-        axes.set(xlim=(0, WIDTH), ylim=(bottom, top), aspect="equal")
+        axes.set(xlim=(0, width), ylim=(bottom, top), aspect="equal")
         axes.set_axis_off()
-        yield figure, Board(axes, axes.get_position().width * figure.get_figwidth() / WIDTH)
+        yield figure, Board(axes, axes.get_position().width * figure.get_figwidth() / width, width)

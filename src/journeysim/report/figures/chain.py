@@ -34,10 +34,11 @@ from journeysim.report.figures.chain_content import (
 )
 from journeysim.report.fonts import describe_missing_fonts
 from journeysim.report.sheet import encode_svg
-from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.9, 0.4, 0.54, 0.9
 _AMOUNT_WIDTH = 1.4
+_NARROW_WIDTH, _DRIVER_HEIGHT = 6.6, 1.75
 _UNTITLED_SPAN = (KEY - 0.15, LEGEND + 0.3)
 
 
@@ -63,13 +64,7 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
     with open_board(ax, *(() if has_title else _UNTITLED_SPAN)) as (figure, board):
         if has_title:
             board.write_title(content.title, content.footer)
-        colours = {content.baseline: BASELINE_COLOUR, content.option: OPTION_COLOUR}
-        board.draw_legend(
-            {
-                format_option_name(name): {"color": each, "marker": "s", "size": 16}
-                for name, each in colours.items()
-            }
-        )
+        board.draw_legend(_list_legend(content))
         with board.explain_marks():
             _draw_cause(board, content, columns.driver - _FORK)
             _draw_paths(board, content, columns)
@@ -78,12 +73,62 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
     return figure
 
 
+def draw_narrow_chain(content: ChainContent) -> Figure:
+    """Draw the chain from top to bottom, for a phone."""
+    columns = _Columns(MARGIN, 3.5, _NARROW_WIDTH - MARGIN, _NARROW_WIDTH)
+    banners = _list_banners(content)
+    part_height = _LINE_HEIGHT * bool(content.parts)
+    total_height = 0 if content.npv is None else 2.1 + 1.1 * len(_list_total_notes(content))
+    top = KEY + 0.9 + total_height + _DRIVER_HEIGHT + _LINE_HEIGHT * len(content.asked)
+    top += (_DRIVER_HEIGHT + part_height) * len(content.paths) + (1 + part_height) * len(banners)
+    with open_board(None, KEY - 0.35, top + 0.3, _NARROW_WIDTH) as (figure, board), board.explain_marks():
+        board.draw_legend(_list_legend(content), top)
+        y = top - 0.7
+        _draw_driver(board, content, content.cause, columns._replace(effect=columns.part), y)
+        y -= _DRIVER_HEIGHT
+        for row in content.asked:
+            _write_figure(board, y + 0.2, row.label, content.quote(row), OPTION_COLOUR)
+            y -= _LINE_HEIGHT
+        for path in content.paths:
+            _draw_driver(
+                board,
+                content,
+                path.driver,
+                columns if path.customers else columns._replace(effect=columns.part),
+                y,
+            )
+            if path.customers:
+                _draw_effect(board, content, path, columns, y)
+            y -= _DRIVER_HEIGHT
+            _write_part(board, content, path.part, y + 0.2)
+            y -= part_height
+        for part, (text, tone) in banners.items():
+            board.axes.axhspan(
+                y - 0.5, y + 0.26, MARGIN / board.width, 1 - MARGIN / board.width, color=tone.tint, lw=0
+            )
+            board.write(
+                board.width / 2,
+                y - 0.12,
+                text,
+                17,
+                board.width - 3 * MARGIN,
+                lines=2,
+                color=tone.colour,
+                weight="bold",
+            )
+            _write_part(board, content, part, y - 0.8)
+            y -= 1 + part_height
+        if content.npv is not None:
+            _draw_total(board, content, MARGIN, y, 1.1)
+    return figure
+
+
 class ChainImage(NamedTuple):
     """The chain for a page that gives the verdict and the footer itself."""
 
     source: str  # a data URI
     alt: str
-    halves: tuple[float, float]  # the aspect ratios of the bars and of the rest, which a phone stacks
+    narrow_source: str  # the same for a phone
 
 
 def encode_chain(content: ChainContent) -> ChainImage:
@@ -92,8 +137,35 @@ def encode_chain(content: ChainContent) -> ChainImage:
     # Where this computer lacks a font, the reader's browser may have one.
     font_type = "none" if describe_missing_fonts(alt) else "path"
     source = encode_svg(draw_chain(content, has_title=False), font_type)
-    cut, height = _place_columns(content).effect, _UNTITLED_SPAN[1] - _UNTITLED_SPAN[0]
-    return ChainImage(source, alt, (cut / height, (WIDTH - cut) / height))
+    return ChainImage(source, alt, encode_svg(draw_narrow_chain(content), font_type))
+
+
+def _list_legend(content: ChainContent) -> dict[str, dict[str, Any]]:
+    colours = {content.baseline: BASELINE_COLOUR, content.option: OPTION_COLOUR}
+    return {
+        format_option_name(name): {"color": each, "marker": "s", "size": 16} for name, each in colours.items()
+    }
+
+
+def _write_figure(board: Board, y: float, label: str, text: str, colour: str) -> None:
+    """Write a line across the board, with a label on the left and its figure on the right."""
+    right = board.width - MARGIN - 0.2
+    taken = board.write(right, y, text, 18, board.width / 2, ha="right", color=colour, weight="bold")
+    board.write(MARGIN + 0.2, y, label, 15, right - taken - MARGIN - 0.4, lines=2, ha="left")
+
+
+def _write_part(board: Board, content: ChainContent, part: str, y: float) -> None:
+    if content.parts:
+        cell, label = content.parts.get(part, Cell(value=0.0)), _label_part(part)
+        _write_figure(board, y, label, _quote_part(cell), TONES.get(cell.judgement, NO_TONE).colour)
+
+
+def _label_part(part: str) -> str:
+    return _("from 3-year costs") if part == FROM_COSTS else name_part(part)
+
+
+def _quote_part(cell: Cell) -> str:
+    return cell.text + UNCERTAIN_MARK * (not cell.judgement) if cell.value else _("negligible")
 
 
 def _draw_link(board: Board, trunk: float, branch: float, y: float) -> None:
@@ -131,13 +203,19 @@ def _draw_cause(board: Board, content: ChainContent, right: float) -> None:
         board.write(middle, y - 0.2, content.quote(row), 18, width, **STRONG)
 
 
-def _draw_paths(board: Board, content: ChainContent, columns: _Columns) -> None:
-    """Draw the paths, and below them a line for each further part of the NPV and one for the costs."""
+def _list_banners(content: ChainContent) -> dict[str, tuple[str, Tone]]:
+    """Return the banner of each part of the NPV that has no path, ending with the costs."""
     banners = {
         part: content.name_link(part, content.parts[part].judgement) for part in content.list_further_parts()
     }
     if costs := content.describe_costs():
         banners[FROM_COSTS] = costs, NO_TONE
+    return banners
+
+
+def _draw_paths(board: Board, content: ChainContent, columns: _Columns) -> None:
+    """Draw the paths, and below them a line for each further part of the NPV and one for the costs."""
+    banners = _list_banners(content)
     top = _FLOOR + _LINE_HEIGHT * len(banners)
     pitch = (BANNER + 0.3 - top) / len(content.paths)
     for at, path in enumerate(content.paths):
@@ -149,7 +227,7 @@ def _draw_paths(board: Board, content: ChainContent, columns: _Columns) -> None:
     for at, (part, (text, tone)) in enumerate(banners.items()):
         y = top - _LINE_HEIGHT * (at + 0.5)
         board.draw_banner(columns.driver, columns.part, y, text, tone)
-        _draw_part(board, content, part, _("from 3-year costs") * (part == FROM_COSTS), columns, y)
+        _draw_part(board, content, part, _label_part(part) * (part == FROM_COSTS), columns, y)
 
 
 def _draw_driver(board: Board, content: ChainContent, row: AnswerRow, columns: _Columns, y: float) -> None:
@@ -193,23 +271,28 @@ def _draw_part(
         TONES.get(cell.judgement, NO_TONE),
     )
     board.axes.barh(y, -length, 0.36, right, color=tone.colour_on_dark)
-    text = cell.text + UNCERTAIN_MARK * (not cell.judgement) if cell.value else _("negligible")
     end, size = right - length - 0.08, 18 if cell.value else 15
-    board.write(end, y, text, size, end - left, ha="right", color=tone.colour, weight="bold")
+    board.write(end, y, _quote_part(cell), size, end - left, ha="right", color=tone.colour, weight="bold")
     if label:
         board.write(right, y - 0.42, label, 14, right - left, ha="right")
 
 
-def _draw_total(board: Board, content: ChainContent, left: float) -> None:
-    """Draw the NPV with what qualifies it."""
-    right, npv, (heading, tone) = WIDTH - MARGIN + 0.1, content.overall[NPV], content.name_total()
-    middle, width = (left + right) / 2 + 0.05, right - left - 0.1
-    board.draw_banner(left, right, BANNER, heading, tone)
-    board.write(middle, BANNER - 0.55, npv.label, 16, width)
-    board.write(middle, BANNER - 1.15, content.quote(npv), 36, width, color=tone.colour, weight="bold")
+def _list_total_notes(content: ChainContent) -> list[tuple[str, str]]:
+    """Return the label and the figure of each row that qualifies the NPV."""
     rows = filter(None, map(content.overall.get, (NPV_RANGE, PAYBACK_YEAR, BEHIND_YEAR)))
-    notes = [(row.label.strip(), content.quote(row)) for row in rows if content.quote(row)]
-    for at, (label, text) in enumerate(notes):
-        y = BANNER - 2 - 1.4 * at
+    return [(row.label.strip(), content.quote(row)) for row in rows if content.quote(row)]
+
+
+def _draw_total(
+    board: Board, content: ChainContent, left: float, top: float = BANNER, pitch: float = 1.4
+) -> None:
+    """Draw the NPV with what qualifies it."""
+    right, npv, (heading, tone) = board.width - MARGIN + 0.1, content.overall[NPV], content.name_total()
+    middle, width = (left + right) / 2 + 0.05, right - left - 0.1
+    board.draw_banner(left, right, top, heading, tone)
+    board.write(middle, top - 0.55, npv.label, 16, width)
+    board.write(middle, top - 1.15, content.quote(npv), 36, width, color=tone.colour, weight="bold")
+    for at, (label, text) in enumerate(_list_total_notes(content)):
+        y = top - 2 - pitch * at
         board.write(middle, y, label, 15, width, lines=3, va="bottom")
         board.write(middle, y - 0.25, text, 18, width, color=OPTION_COLOUR)

@@ -186,11 +186,9 @@ const SCREENS = {
     headline: () => lesson.chain.title,
     footnote: () => lesson.chain.footer,
     begin: () => {
-      $("#chain").alt = lesson.chain.alt;
-      [$("#chain"), $("#chain-rest")].forEach((image, half) => {
-        image.src = lesson.chain.picture;
-        image.style.setProperty("--half", lesson.chain.halves[half]);
-      });
+      const { alt, picture, narrow_picture } = lesson.chain;
+      Object.assign($("#chain"), { alt, src: picture });
+      Object.assign($("#narrow-chain"), { alt, src: narrow_picture });
     },
   },
   later: {

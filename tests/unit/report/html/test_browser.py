@@ -14,6 +14,7 @@ from tests.support.small_branch import small_scenario
 
 from journeysim import Journey, run
 from journeysim.report import write_report
+from journeysim.report.figures.chain_content import has_chain
 from journeysim.scenario.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.slow
@@ -97,6 +98,7 @@ def test_nothing_reaches_beyond_the_screen_of_a_phone(browser: str, tmp_path: Pa
         report_runs.market_run(tmp_path),
         run(long_journey((*LONG_NAMES, *CHINESE_NAMES)), replications=2, days=1, jobs=1),
     ]
+    assert any(map(has_chain, runs))
     with api.sync_playwright() as driver:
         view = driver.chromium.launch(executable_path=browser, args=list(BROWSER_FLAGS[1:])).new_page()
         for found in runs:
@@ -106,5 +108,10 @@ def test_nothing_reaches_beyond_the_screen_of_a_phone(browser: str, tmp_path: Pa
             assert view.evaluate(MEASURE) == []
             # The steps of the journey replace the slide, whose text would be too small.
             assert (view.is_visible(".steps"), view.is_visible(".slide")) == (True, False)
+            chains = view.locator(".chain img:visible").evaluate_all(
+                "all => all.map(each => [each.height / each.width, each.naturalHeight / each.naturalWidth])"
+            )
+            assert len(chains) == has_chain(found)
+            assert all(shown == pytest.approx(whole, rel=0.01) and whole > 1 for shown, whole in chains)
             view.set_viewport_size({"width": 1280, "height": 800})
             assert (view.is_visible(".steps"), view.is_visible(".slide")) == (False, True)
