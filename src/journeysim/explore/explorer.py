@@ -20,6 +20,7 @@ from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.explore.estimates import build_branch_figures
 from journeysim.explore.evaluation import Evaluation
 from journeysim.explore.memory import CacheSweeper
+from journeysim.explore.option_positions import find_positions
 from journeysim.explore.pool import WarmPool
 from journeysim.explore.preview import preview_branch
 from journeysim.explore.results import OptionFigures, Snapshot
@@ -165,7 +166,7 @@ class Explorer:
     def describe(self) -> dict[str, Any]:
         """Describe the model and its adjustable parameters, as data for a user interface."""
         baseline, today = self._baseline, self.scenario.baseline_option
-        market, journey = today.market, today.journey
+        market, journey, given = today.market, today.journey, baseline.original or self.scenario
         cases = build_branch_figures(self._today.metrics, self._today, self.scenario).cases
         return {
             "name": journey.name,
@@ -189,6 +190,10 @@ class Explorer:
             "model": baseline.model,
             "models": [] if market is None else list(MODELS),
             "options": [each.name for each in baseline.own_options],
+            "option_positions": {
+                each.name: find_positions(self._sliders, given.baseline_option, each)
+                for each in baseline.own_options
+            },
             "sliders": [asdict(slider) | {"values": list(slider.values)} for slider in self._sliders],
         }
 

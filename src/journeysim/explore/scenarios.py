@@ -5,13 +5,15 @@ The simulated scenario and the YAML for ``journeysim run`` come from the same da
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import filterfalse, product
 from pathlib import Path
 from typing import Any
 
 from journeysim.answer.assumed_customers import estimate_customers
-from journeysim.errors import InputError, preview_value, suggest_name
+from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import REMOVE
@@ -33,7 +35,13 @@ from journeysim.scenario.file_format import OptionFile, ScenarioFile
 from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.revisions import apply_arguments
-from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option, Scenario, resolve_option_name
+from journeysim.scenario.scenario import (
+    DEFAULT_OPTION_NAME,
+    Option,
+    Scenario,
+    collect_scenario_texts,
+    resolve_option_name,
+)
 from journeysim.scenario.scenario_loader import (
     load_scenario,
     parse_change,
@@ -160,11 +168,22 @@ class Baseline:
         ``moves`` describes all the changes in each language, or is empty. It becomes the option's label.
         """
         data = {**self.data, "options": self._build_options(changes)}
+        if "labels" in data:
+            data["labels"] = self._drop_option_labels(data["labels"])
         for language, phrases in moves.items() if changes or self.option else ():
             with use_language(language):
                 names = {WHAT_IF: capitalise(translate_lazy(join_names(phrases))), **label_baseline()}
             data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
         return to_yaml(data)
+
+    def _drop_option_labels(self, labels: Mapping[str, Any]) -> dict[str, Any]:
+        """Return display labels without those of the given scenario's options, which a copy does not have."""
+        known = collect_scenario_texts(self.original or self.scenario)
+        kept, labels = collect_scenario_texts(self.scenario), copy.deepcopy({**labels})
+        for sections, section in product(labels.values(), known):
+            for name in known[section].keys() - kept[section].keys():
+                sections.get(section, {}).pop(name, None)
+        return labels
 
     def with_model(self, model: object) -> Baseline:
         """Return a copy of the baseline that uses another word-of-mouth model.
@@ -239,7 +258,13 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
         if market is not None:
             written = {key: value for key, value in data.items() if key != "days"} | {"market": market}
         content = {**written, "options": {DEFAULT_OPTION_NAME: {}}}
-        return Baseline(written, scenario_from_document(replace(document, data=content)), original=original)
+        scenario = scenario_from_document(replace(document, data=content))
+        # Without the other options, their labels would seem to be unused.
+        warnings = (
+            *filterfalse(_is_about_label, scenario.warnings),
+            *filter(_is_about_label, original.warnings),
+        )
+        return Baseline(written, replace(scenario, warnings=warnings), original=original)
 
     given = {} if customers is None else {"customers": convert_value(customers)}
     if original.baseline_option.market is not None:
@@ -254,6 +279,10 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
     except InputError as error:
         return replace(load(None), no_market_reason=error.problems[0].problem)
     return load(market | given) if given else replace(assumed, customers_assumed=True)
+
+
+def _is_about_label(warning: Problem) -> bool:
+    return warning.path.startswith("labels.")
 
 
 def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any], Document]:

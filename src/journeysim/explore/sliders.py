@@ -96,22 +96,27 @@ def list_sliders(today: Option, utilisation: Mapping[str, float]) -> tuple[Slide
     utilisation : the share of rostered time that each staff group is busy.
     """
     journey = today.journey
-    days = (plan_day(journey, day.date) for day in today.days if day.date in today.weeks)
-    plans = [plan for plan in days if plan is not None]
+    plans = plan_days(journey, today)
     sliders = _list_staff_sliders(journey, plans, utilisation)
-    people = [each.group for each in sliders if each.group in _find_people(journey)]
+    people = [each.group for each in sliders if each.group in find_people(journey)]
     sliders += map(_build_delay_slider, sorted(list_delays(journey), key=lambda delay: -delay.days))
     if journey.arrivals.recorded is not None or any(any(plan.rates) for plan in plans):
         sliders.append(Slider("visits", "visits", None, 0, _VISIT_CHANGES))
     if journey.staff:
         sliders.append(Slider("service_time", "service_time", None, 0, _SERVICE_TIME_CHANGES))
     if people:
-        percent = round(100 * _get_attentive_share(journey.staff[str(people[0])], today))
+        percent = round(100 * get_attentive_share(journey.staff[str(people[0])], today))
         levels = tuple(sorted({percent, *_ATTENTIVE_SHARES}))
         sliders.append(Slider("attentive", "attentive", None, percent, levels))
     if build_extra_wait_changes(journey, _EXTRA_WAITS_MIN[-1]):
         sliders.append(Slider("extra_wait", "extra_wait", None, 0, _EXTRA_WAITS_MIN))
     return tuple(sliders)
+
+
+def plan_days(journey: Journey, today: Option) -> list[DayPlan]:
+    """Return a map's plans for the days on which it opens in the baseline's whole weeks."""
+    days = (plan_day(journey, day.date) for day in today.days if day.date in today.weeks)
+    return [plan for plan in days if plan is not None]
 
 
 def _build_delay_slider(delay: Delay) -> Slider:
@@ -127,7 +132,7 @@ def _list_staff_sliders(
     """Return a slider for each staff group on duty: people before machines, and the busiest first."""
     ranked = []
     for index, (name, group) in enumerate(journey.staff.items()):
-        durations = _sum_ticks_by_headcount(plans, index)
+        durations = sum_ticks_by_headcount(plans, index)
         if not durations:
             continue
         usual = durations.most_common(1)[0][0]
@@ -150,7 +155,7 @@ def _is_dispensable(group: str, journey: Journey) -> bool:
     )
 
 
-def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
+def sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
     """Return how long a staff group works with each number of people on duty.
 
     Durations are in ticks, and times with nobody on duty are left out.
@@ -165,12 +170,13 @@ def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int
     return durations
 
 
-def _find_people(journey: Journey) -> dict[str, StaffGroup]:
+def find_people(journey: Journey) -> dict[str, StaffGroup]:
     """Return a journey map's groups of human staff, leaving out machines."""
     return {name: group for name, group in journey.staff.items() if group.kind != "machine"}
 
 
-def _get_attentive_share(group: StaffGroup, today: Option) -> float:
+def get_attentive_share(group: StaffGroup, today: Option) -> float:
+    """Return a staff group's share of attentive encounters, or else the usual share."""
     return (
         today.behaviour.encounters.attentive_share if group.attentive_share is None else group.attentive_share
     )
@@ -279,12 +285,12 @@ def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) ->
         case "visits":
             yield "arrivals.visit_frequency", round(journey.arrivals.visit_frequency * (1 + step / 100), 4)
         case "service_time":
-            for name, group in (_find_people(journey) or journey.staff).items():
+            for name, group in (find_people(journey) or journey.staff).items():
                 factor = _clip(group.time_factor * (1 + step / 100), *FACTOR_LIMITS)
                 yield join_path("staff", name, "time_factor"), factor
         case "attentive":
-            for name, group in _find_people(journey).items():
-                share = _clip(_get_attentive_share(group, today) + step / 100, 0.0, 1.0)
+            for name, group in find_people(journey).items():
+                share = _clip(get_attentive_share(group, today) + step / 100, 0.0, 1.0)
                 yield join_path("staff", name, "attentive_share"), share
         case "extra_wait":
             yield from build_extra_wait_changes(journey, step).items()

@@ -483,3 +483,20 @@ def test_served_lesson_links_to_the_what_if_page(opened, tmp_path):
     saved = opened(file.as_uri())
     saved.locator("#more").click()
     assert saved.get_by_role("link").count() == 0
+
+
+def test_an_option_moves_the_sliders_and_they_stay_there_when_another_is_moved(open_page, tmp_path):
+    (tmp_path / "branch.yaml").write_text(TINY_MAP, encoding="utf-8")
+    options = "{Today: {}, More: {set: {staff.tellers.count: 3, staff.advisers.time_factor: 0.5}}}"
+    with (
+        create_explorer(tmp_path, f"scenario: More\njourney: branch.yaml\noptions: {options}\n") as own,
+        serve(own) as server,
+    ):
+        page = open_page(server.address)
+        page.select_option("#option", "More")
+        shown = page.locator(".slider.moved b")
+        assert shown.all_inner_texts() == ["3", "partly changed"]
+        page.locator(".slider.visits input").press("ArrowRight")
+        assert shown.all_inner_texts() == ["3", "+5%"]
+        assert page.input_value("#option") == ""
+        wait_until_final(page)

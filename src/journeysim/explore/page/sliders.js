@@ -6,6 +6,12 @@ const SHARED_TILES = {
   delay: { title: "Delay between steps", one: "1 other delay changed", several: "{n} other delays changed" },
 };
 
+// Return the sliders that differ from today, by name. An option's value is null if it is not the same everywhere.
+const getPositions = () => (state.option ? header.option_positions[state.option] : state.values);
+
+const findNearestStop = ({ values }, value) =>
+  values.reduce((best, each) => (Math.abs(each - value) < Math.abs(best - value) ? each : best));
+
 class SliderTile {
   // `choices` lists the sliders that the tile can show. With several, its title is a menu.
   constructor(choices, number) {
@@ -28,8 +34,9 @@ class SliderTile {
 
   render() {
     const { slider, choices, title, input } = this;
-    const isMoved = ({ name }) => name in state.values;
-    const value = state.values[slider.name] ?? slider.today;
+    const positions = getPositions();
+    const isMoved = ({ name }) => name in positions;
+    const value = positions[slider.name] ?? slider.today;
     if (choices.length > 1) {
       title.ariaLabel = translate(SHARED_TILES[slider.kind].title);
       choices.forEach((each, i) =>
@@ -38,8 +45,8 @@ class SliderTile {
     } else setText(title, getSliderName(slider));
     title.title = input.ariaLabel = getSliderName(slider);
     input.max = slider.values.length - 1;
-    input.value = slider.values.indexOf(value);
-    input.ariaValueText = formatSliderValue(slider, value);
+    input.value = slider.values.indexOf(findNearestStop(slider, value));
+    input.ariaValueText = positions[slider.name] === null ? translate("partly changed") : formatSliderValue(slider, value);
     input.style.setProperty("--today", slider.values.indexOf(slider.today) / Math.max(1, input.max));
     const hiddenChanges = choices.filter((each) => each !== slider && isMoved(each)).length;
     const today = isMoved(slider) && slider.today ? formatSliderValue(slider, slider.today) : "";
@@ -70,6 +77,9 @@ function moveSlider(slider, value) {
   const main = header.sliders[0];
   // An offline page combines the first slider with only one other slider.
   const isKept = (name) => name !== slider.name && (!pageData.pack || slider === main || name === main.name);
-  const values = Object.fromEntries(Object.entries(state.values).filter(([name]) => isKept(name)));
+  // Moving a slider leaves a chosen option, and the other sliders stay where the option put them.
+  const stops = header.sliders.map((each) => [each, findNearestStop(each, getPositions()[each.name] ?? each.today)]);
+  const kept = stops.filter(([{ name, today }, stop]) => isKept(name) && stop !== today);
+  const values = Object.fromEntries(kept.map(([{ name }, stop]) => [name, stop]));
   requestResults(value === slider.today ? values : { ...values, [slider.name]: value });
 }
