@@ -2,6 +2,7 @@
 
 import re
 
+import numpy as np
 import pytest
 from tests.support.pages.drawings import find_overlaps
 from tests.support.pages.slides import check_counts, check_layout, list_texts, read_count
@@ -146,3 +147,15 @@ def test_work_within_an_unnamed_wait_keeps_its_stage_and_states_its_own_time():
     content = build_slide(run(make_card(), days=20, replications=1, jobs=1))
     assert content.columns[1].stage == "Approval"
     assert content.bands[0].cells[1].work == (("Check", "25.0 min"),)
+
+
+@pytest.mark.parametrize("minutes", [12, 40])
+def test_the_flag_of_a_steep_first_fall_leaves_its_dot_in_view(minutes):
+    steps = {f"step {n}": {"service_time": "1 min", "next": f"step {n + 1}"} for n in range(9)}
+    steps["step 0"]["served_by"], steps["step 8"]["next"] = "tellers", "leave"
+    bank = {"journey": "Bank", "arrivals": "10 per hour", "staff": {"tellers": 3}, "touchpoints": steps}
+    slow = load_journey(bank).patched({"queues.step 0.extra_wait": f"{minutes} min"})
+    shapes = lay_out_slide(build_slide(run(slow, days=2, replications=2, jobs=1))).shapes
+    label = next(n for n, each in enumerate(shapes) if "Worst point:" in "".join(getattr(each, "lines", "")))
+    (left, top), (right, bottom) = np.min(shapes[label - 1].points, 0), np.max(shapes[label - 1].points, 0)
+    assert not any(left < x < right and top < y < bottom for x, y in shapes[label - 2].points)
