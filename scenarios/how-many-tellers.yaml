@@ -9,15 +9,14 @@ description: What does each teller fewer do to the queue, to word of mouth and t
 journey:
   journey: Market Square
   currency: EUR
-  hours: {mon-fri: 09:00-13:00}
+  hours: {mon-fri: 09:00-12:00}
   arrivals: 27 per hour           # work for 3.6 tellers
   patience: 20-60 min
   margin_per_year: 300
   staff: {tellers: {count: 6, cost_per_hour: 25}}
   touchpoints:
     counter: {served_by: tellers, service_time: 8 min}
-market: {customers: 4000, months: 12}
-replications: 10
+market: {customers: 3000, months: 12}
 options:
   6 tellers: {staff.tellers.count: 6}
   5 tellers: {staff.tellers.count: 5}

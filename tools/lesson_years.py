@@ -19,6 +19,7 @@ FIRST = Path(__file__).resolve().parent.parent / FIRST_LESSON
 
 def main() -> None:
     game, *lessons = load_lessons(FIRST)
+    lessons += load_lessons(FIRST.with_name("how-many-tellers.yaml"))  # not part of the session
     for lesson, year in zip(lessons, project_years(lessons), strict=True):
         assert year is not None
         shown = build_year_data(lesson, year)
