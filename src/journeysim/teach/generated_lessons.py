@@ -52,27 +52,27 @@ GAME_LESSON = Path("who-eats-at-noon")
 
 _TEXTS = {
     "gave_up": (
-        gettext_noop("{option}. On this day, {before} gave up and left. How many will with the change?"),
+        gettext_noop("{today}: {before} gave up and left on this day. How many will with “{option}”?"),
         gettext_noop("*{now}* gave up, instead of {before}."),
         gettext_noop(
-            "On a typical day {median:gave_up:today} gave up. With this change: {median:gave_up:changed}."
+            "Giving up on a typical day: {median:gave_up:today} ({today}) "
+            "and {median:gave_up:changed} ({option})."
         ),
     ),
     "hung_up": (
-        gettext_noop("{option}. On this day, {before} hung up unanswered. How many will with the change?"),
+        gettext_noop("{today}: {before} hung up unanswered on this day. How many will with “{option}”?"),
         gettext_noop("*{now}* hung up, instead of {before}."),
         gettext_noop(
-            "On a typical day {median:gave_up:today} hung up. With this change: {median:gave_up:changed}."
+            "Hanging up on a typical day: {median:gave_up:today} ({today}) "
+            "and {median:gave_up:changed} ({option})."
         ),
     ),
     "unhappy": (
-        gettext_noop(
-            "{option}. On this day, {before} went home dissatisfied. How many will with the change?"
-        ),
+        gettext_noop("{today}: {before} went home dissatisfied on this day. How many will with “{option}”?"),
         gettext_noop("*{now}* went home dissatisfied, instead of {before}."),
         gettext_noop(
-            "Dissatisfied on a typical day: {median:unhappy:today}. "
-            "With this change: {median:unhappy:changed}."
+            "Dissatisfied on a typical day: {median:unhappy:today} ({today}) "
+            "and {median:unhappy:changed} ({option})."
         ),
     ),
 }
@@ -307,7 +307,7 @@ def write_day_screens(
     of_day = {
         "seed": seed,
         "show": lesson.file.show.model_copy(update={"pile": pile}),
-        "ask": question.format(option="{option}", before=f"{before:,}"),
+        "ask": question.format(today="{today}", option="{option}", before=f"{before:,}"),
         "guesses": guesses,
         "right": right,
         "reveal": join_sentences(

@@ -9,11 +9,13 @@ from journeysim.teach.lesson import MAX_GUESSES
 
 _STEPS_PER_EFFECT = 2
 """Guesses are half the effect apart, so that they range from little change to twice as much."""
-_STEPS_PER_COUNT = 3
-"""Around a small effect they stay a third of the count apart, because nobody can guess more finely."""
+_STEPS_PER_COUNT = 5
+"""Around a small effect they stay a fifth of the count apart, because nobody can guess more finely."""
 _LEAST_STEP = 3
-"""Closer guesses, such as "about 3" and "about 4", are the same guess."""
+"""Closer guesses, such as "about 3" and "about 4", are offered only where there is no room for others."""
 LEAST_EFFECT_TO_GUESS = _LEAST_STEP * _STEPS_PER_EFFECT
+_PLAUSIBLE_GUESSES = MAX_GUESSES - 1
+"""So many guesses lie in the direction of the change, which the audience can usually foresee."""
 
 
 def list_counts_to_guess(before: int, now: int, maximum: float = inf) -> list[int]:
@@ -22,14 +24,30 @@ def list_counts_to_guess(before: int, now: int, maximum: float = inf) -> list[in
     Its position varies with the counts, so that the audience cannot learn it.
     """
     maximum = max(maximum, _LEAST_STEP * MAX_GUESSES)
-    step = max(abs(now - before) // _STEPS_PER_EFFECT, int(min(now, maximum - now)) // _STEPS_PER_COUNT)
-    step = max(_LEAST_STEP, int(min(step, maximum / MAX_GUESSES)))
+    step = _choose_step(before, now, maximum)
     rungs = [now + steps * step for steps in range(1 - MAX_GUESSES, MAX_GUESSES)]
     counts = [count for count in rungs if 0 <= count <= maximum]
     if rungs[0] < 0 and counts[0] >= max(_LEAST_STEP, step / 2):
         counts.insert(0, 0)
-    first = (before + now) % max(1, len(counts) - MAX_GUESSES + 1)
-    return counts[first : first + MAX_GUESSES]
+    sets = [counts[first : first + MAX_GUESSES] for first in range(len(counts) - MAX_GUESSES + 1)]
+    plausible = [_count_plausible(guesses, before, now) for guesses in sets]
+    best = [guesses for guesses, count in zip(sets, plausible, strict=True) if count == max(plausible)]
+    return best[(before + now) % len(best)]
+
+
+def _choose_step(before: int, now: int, maximum: float) -> int:
+    """Return the distance between guesses, short enough for several to fit in the direction of the change."""
+    step = max(abs(now - before) // _STEPS_PER_EFFECT, int(min(now, maximum - now)) // _STEPS_PER_COUNT)
+    room = before if now < before else maximum - before if now > before else inf
+    return max(1, int(min(max(step, _LEAST_STEP), maximum / MAX_GUESSES, room / _PLAUSIBLE_GUESSES)))
+
+
+def _count_plausible(guesses: list[int], before: int, now: int) -> int:
+    """Count the guesses in the direction of the change or, without a change, in the rarer direction."""
+    lower, higher = sum(guess < before for guess in guesses), sum(guess > before for guess in guesses)
+    if now == before:
+        return min(lower, higher)
+    return min(lower if now < before else higher, _PLAUSIBLE_GUESSES)
 
 
 def write_guesses(before: int, now: int, maximum: float = inf) -> tuple[tuple[str, ...], int]:

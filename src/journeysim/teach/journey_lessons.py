@@ -26,15 +26,15 @@ from journeysim.teach.year_projection import run_year
 
 _TOPICS = {
     "gave_up": (
-        gettext_noop("{option}. Today {before} of 100 give up on the way. How many will with this change?"),
+        gettext_noop("{today}: {before} of 100 give up on the way. How many will with “{option}”?"),
         gettext_noop("On average *{now}* of 100 give up, instead of {before}."),
     ),
     "finished": (
-        gettext_noop("{option}. Today {before} of 100 get it done. How many will with this change?"),
+        gettext_noop("{today}: {before} of 100 get it done. How many will with “{option}”?"),
         gettext_noop("On average *{now}* of 100 get it done, instead of {before}."),
     ),
     "dissatisfied": (
-        gettext_noop("{option}. Today {before} of 100 end dissatisfied. How many will with this change?"),
+        gettext_noop("{today}: {before} of 100 end dissatisfied. How many will with “{option}”?"),
         gettext_noop("On average *{now}* of 100 end dissatisfied, instead of {before}."),
     ),
 }
@@ -75,18 +75,20 @@ def _build_lesson(run: Run, pair: Scenario) -> Lesson:
     guesses, right = write_guesses(_read_count(today), _read_count(total), 100)
     news = "good" if (total.value > today.value) == (topic == "finished") else "bad"
     if not total.is_changed:
-        news, answer = "", _("No clear difference: on average {now} of 100, and {before} today.")
+        news, answer = "", _("No clear difference: on average {now} of 100, against {before} ({today}).")
     # model_construct skips the length limits, because the names in a scenario can be longer.
     file = LessonFile.model_construct(
         lesson=after.title,
         journey=pair.name,
         language="zh" if get_language() == "zh" else "en",
-        ask=question.format(option="{option}", before=today.text),
+        ask=question.format(today="{today}", option="{option}", before=today.text),
         guesses=guesses,
         right=right,
         today=SideFile.model_construct(name=before.title),
         changed=ChangedFile.model_construct(name=after.title),
-        reveal=join_sentences([answer.format(now=total.text, before=today.text), *_describe_wait(content)]),
+        reveal=join_sentences(
+            [answer.format(now=total.text, before=today.text, today="{today}"), *_describe_wait(content)]
+        ),
     )
     return Lesson(file, name, None, pair, None, Document({}, ""), build_animation(run, content), news=news)
 

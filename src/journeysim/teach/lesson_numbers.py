@@ -173,15 +173,17 @@ def _select_shown_cases(lesson: Lesson) -> list[tuple[PlaybackCase, PlaybackCase
     return [(today[case], changed[case]) for case in long_enough[:wanted]]
 
 
-def fill_placeholders(text: str, results: LessonResults, option: str = "") -> str:
+def fill_placeholders(text: str, results: LessonResults, option: str = "", today: str = "") -> str:
     """Replace a text's placeholders with simulated numbers, marked with asterisks for emphasis.
 
-    ``{option}`` is replaced in the same pass, so braces in the option's name are never read as a placeholder.
+    The names for ``{option}`` and ``{today}`` go in with the numbers, so that braces in a name are never read
+    as a placeholder.
     """
+    names = {"option": option, "today": today}
 
     def format_placeholder(placeholder: re.Match[str]) -> str:
-        if placeholder[1] == "option":
-            return option
+        if placeholder[1] in names:
+            return names[placeholder[1]]
         kind, name, *side = placeholder[1].split(":")
         if kind == "median":
             side_metrics = results.typical.today if side == ["today"] else results.typical.changed

@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import date
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -104,6 +105,8 @@ class LessonPage:
         simulated = self._simulate_days(lesson)
         results, name = simulated.results, file.follow or _(_DEFAULT_CUSTOMER_NAME)
         is_exact = lesson.year is not None and not lesson.year.draws_worlds
+        baseline = _(translate_name(lesson.today.name))
+        fill = partial(fill_placeholders, results=results, option=file.lesson, today=baseline)
         shown = {
             "key": lesson.name,  # the name that ``then`` refers to
             "language": file.language,
@@ -111,14 +114,14 @@ class LessonPage:
             "page": file.page,  # ``day``, ``case`` or ``lunch`` (which only needs a map and a game)
             "change": lesson.change,
             "news": lesson.news,
-            "ask": fill_placeholders(file.ask, results, file.lesson),
+            "ask": fill(file.ask),
             "guesses": file.guesses,
             "right": file.right,  # number of the right guess, from 1
-            "reveal": fill_placeholders(file.reveal, results),
+            "reveal": fill(file.reveal),
             "sides": _build_sides_data(lesson, results.cases[:1]),
             "follow": name,
-            "typical": fill_placeholders(file.typical or "", results),
-            "say": [fill_placeholders(text, results) for text in file.say],
+            "typical": fill(file.typical or ""),
+            "say": [fill(text) for text in file.say],
             "then": file.then or "",
             "year": year and build_year_data(lesson, year),
             # the name of the behaviour, if the year uses its values instead of sampling them

@@ -69,15 +69,20 @@ def test_there_are_always_four_possible_counts_with_the_answer_in_any_position(m
         counts = list_counts_to_guess(before, now, maximum)
         assert len(set(counts)) == 4
         assert 0 <= counts[0] < counts[-1] <= maximum
-        assert all(high - low >= 3 for low, high in pairwise(counts))
+        has_room = before >= 9 if now < before else maximum - before >= 9
+        assert not has_room or all(high - low >= 3 for low, high in pairwise(counts))
         positions.add(counts.index(now))
     assert positions == {0, 1, 2, 3}
 
 
-def test_direction_alone_does_not_give_the_answer_away():
-    for before, now in ((21, 4), (10, 28), (6, 0), (40, 30)):
-        counts = list_counts_to_guess(before, now)
-        assert sum((count - before) * (now - before) > 0 for count in counts) >= 2
+@pytest.mark.parametrize("maximum", [100, inf])
+def test_direction_alone_does_not_give_the_answer_away(maximum):
+    for before, now in product(range(3, 98), range(101)):
+        counts = list_counts_to_guess(before, now, maximum)
+        if now == before:
+            assert counts[0] < before < counts[-1]
+        else:
+            assert sum((count - before) * (now - before) > 0 for count in counts) >= 3
 
 
 @pytest.mark.parametrize("right", [1, 2])
@@ -89,12 +94,13 @@ def test_written_lesson_ticks_the_guess_that_its_author_chose(right):
 @pytest.mark.slow
 @pytest.mark.parametrize(("tellers", "verb"), [(1, "rises"), (6, "falls")])
 def test_generated_lesson_asks_for_a_count_and_gives_the_wait(tellers, verb):
-    options = {"Today": {}, "Other": {"staff.tellers.count": tellers}}
+    options = {"Usual": {}, "Other": {"staff.tellers.count": tellers}}
     (lesson,) = generate_lessons(what_if(small_lesson().today.journey, options))
     shown, results = build_data([lesson]), simulate_lesson(lesson)
     pile = shown["show"]["pile"]
     before, now = results.shown.today[pile], results.shown.changed[pile]
-    assert read_numbers(shown["ask"]) == [before]
+    assert re.fullmatch(rf"Usual: {before:.0f} \D+\. How many will with “Other”\?", shown["ask"])
+    assert re.search(r"\d\* \(Usual\) and \*\d+\* \(Other\)", shown["typical"])
     assert read_numbers(shown["reveal"])[:2] == [now, before]
     assert_nearest_is_ticked(shown)
     days = [results.by_seed[seed][0] for seed in SEEDS]
@@ -121,7 +127,7 @@ def test_queue_times_opens_with_the_longest_wait_and_the_count_that_it_moves_mos
 def test_lesson_about_several_visits_asks_for_a_count_and_gives_the_wait(tmp_path):
     shown = build_data(generate_lessons(load_cards(tmp_path, SOONER)))
     _now, _hundred, before, new_wait, old_wait = read_numbers(shown["reveal"])
-    assert read_numbers(shown["ask"]) == [before, 100]
+    assert re.fullmatch(rf"Today: {before:.0f} of 100 \D+\. How many will with “Other”\?", shown["ask"])
     assert 2 <= new_wait < 4 < old_wait
     assert_nearest_is_ticked(shown)
 
