@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 
 from journeysim.branch.metrics import Metric
+from journeysim.errors import InputError
 from journeysim.explore.estimates import (
     MarketEstimator,
     average_what_if,
@@ -17,7 +19,8 @@ from journeysim.explore.pool import WarmPool
 from journeysim.explore.preview import Preview, summarise_replications
 from journeysim.explore.replications import Measurement
 from journeysim.explore.results import OptionFigures, Snapshot
-from journeysim.explore.verdict import judge_what_if
+from journeysim.explore.scenarios import Baseline
+from journeysim.explore.verdict import Contest, judge_what_if, tabulate_metrics
 from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.tasks import build_branch_tasks
 from journeysim.scenario.options import count_our_customers
@@ -40,6 +43,7 @@ class Evaluation:
     sketch: Scenario  # the previewed scenario; see `Baseline.sketch_scenario`
     load_scenario: Callable[[], Scenario]  # returns the complete scenario, which takes longer
     checkpoint: Checkpoint
+    chosen: Baseline | None  # with its option, if the what-if is one of the scenario's own, unchanged
 
     def simulate_branch(self) -> Snapshot:
         """Simulate a what-if option at one branch, without word of mouth or churn.
@@ -89,53 +93,88 @@ class Evaluation:
         yield warm
         self.checkpoint()
         measure = partial(pool.measure, self.load_scenario(), self.checkpoint)
-        year = yield from self._estimate_year(warm, measure(may_defer_npv=may_defer_npv), estimator)
+        year, finished = yield from self._estimate_year(warm, measure(may_defer_npv=may_defer_npv), estimator)
+        contest = yield from self._simulate_alternatives(year, pool)
+        year = self._judge(year, finished, estimator, contest)
+        yield year
         if not year.final:
-            yield from self._add_npv(year, measure(may_defer_npv=False), estimator)
+            finished = []
+            for measurement in measure(may_defer_npv=False):
+                finished.append(measurement)
+                if len(finished) < year.replications:
+                    yield replace(year, npv_replications_done=len(finished))
+            yield self._judge(self._summarise(year, finished, estimator), finished, estimator, contest)
 
     def _estimate_year(
         self, snapshot: Snapshot, measurements: Iterator[Measurement], estimator: MarketEstimator
-    ) -> Generator[Snapshot, None, Snapshot]:
-        """Yield updated estimates of the year as replications finish, and return the last."""
-        finished, enough = [], min(_MIN_REPLICATIONS, snapshot.replications)
+    ) -> Generator[Snapshot, None, tuple[Snapshot, list[Measurement]]]:
+        """Yield estimates of the year as replications finish, and return the last with all their results."""
+        finished: list[Measurement] = []
         for measurement in measurements:
             finished.append(measurement)
-            if len(finished) >= enough and any(each.town for each in finished):
-                snapshot = self._summarise(snapshot, finished, estimator)
-                yield snapshot
-        return snapshot
+            if _MIN_REPLICATIONS <= len(finished) < snapshot.replications and any(
+                each.town for each in finished
+            ):
+                yield self._summarise(snapshot, finished, estimator)
+        return self._summarise(snapshot, finished, estimator), finished
 
-    def _add_npv(
-        self, year: Snapshot, measurements: Iterator[Measurement], estimator: MarketEstimator
-    ) -> Iterator[Snapshot]:
-        """Yield the finished year with the progress of the longer simulations, and then the final results."""
-        finished = []
-        for measurement in measurements:
-            finished.append(measurement)
-            if len(finished) < year.replications:
-                yield replace(year, npv_replications_done=len(finished))
-        yield self._summarise(year, finished, estimator)
+    def _simulate_alternatives(
+        self, year: Snapshot, pool: WarmPool
+    ) -> Generator[Snapshot, None, Contest | None]:
+        """Return the results of the scenario's other options, and yield the unjudged year in the meantime.
+
+        The answer's test of a difference allows for all options, so it cannot be made without them.
+        """
+        if (chosen := self.chosen) is None:
+            return None
+        for name in chosen.list_alternatives():
+            if name not in pool.alternatives:
+                yield year
+                with suppress(InputError):  # the page cannot show this option either
+                    scenario = chosen.with_option(name).build_scenario({})
+                    measured = _sort(pool.measure(scenario, self.checkpoint, may_defer_npv=False))
+                    pool.alternatives[name] = tabulate_metrics(scenario, [each.rows for each in measured])
+        names = [name for name in chosen.list_alternatives() if name in pool.alternatives]
+        return (
+            Contest(chosen.build_contest(names), [pool.alternatives[name] for name in names])
+            if names
+            else None
+        )
 
     def _summarise(
         self, snapshot: Snapshot, finished: Sequence[Measurement], estimator: MarketEstimator
     ) -> Snapshot:
         """Return a snapshot with the figures of the finished replications, of which one has the town."""
-        # A fixed order makes the sums, and so the final figures, independent of which worker is faster.
-        finished = sorted(finished, key=lambda each: each.replication)
-        scenario, branch, judgement = self.load_scenario(), snapshot.what_if.branch, None
-        is_complete = len(finished) == snapshot.replications
-        is_npv_pending = any(each.is_npv_pending for each in finished)
-        if is_complete:
-            rows = [[each.rows for each in option] for option in (estimator.today, finished)]
-            branch = build_branch_figures(average_what_if(rows[1], scenario), self.what_if, scenario)
-            judgement = judge_what_if(scenario, rows, is_npv_pending=is_npv_pending)
+        scenario, branch, finished = self.load_scenario(), snapshot.what_if.branch, _sort(finished)
+        if len(finished) == snapshot.replications:
+            metrics = average_what_if([each.rows for each in finished], scenario)
+            branch = build_branch_figures(metrics, self.what_if, scenario)
         figures, effect = estimator.estimate(finished, next(each.town for each in finished if each.town))
         return replace(
             snapshot,
-            final=is_complete and not is_npv_pending,
             replications_done=len(finished),
-            npv_replications_done=0 if is_npv_pending else None,
             what_if=OptionFigures(branch, figures),
             effect=replace(effect, annual_cost=effect.annual_cost + scenario.options[-1].cost_per_year),
-            judgement=judgement,
         )
+
+    def _judge(
+        self,
+        year: Snapshot,
+        finished: Sequence[Measurement],
+        estimator: MarketEstimator,
+        contest: Contest | None,
+    ) -> Snapshot:
+        """Add the decision to a snapshot of all replications."""
+        is_npv_pending = any(each.is_npv_pending for each in finished)
+        rows = [[each.rows for each in option] for option in (estimator.today, _sort(finished))]
+        return replace(
+            year,
+            final=not is_npv_pending,
+            npv_replications_done=0 if is_npv_pending else None,
+            judgement=judge_what_if(self.load_scenario(), rows, contest, is_npv_pending=is_npv_pending),
+        )
+
+
+def _sort(measurements: Iterable[Measurement]) -> list[Measurement]:
+    """Return results in a fixed order, so that their sums do not depend on which worker is faster."""
+    return sorted(measurements, key=lambda each: each.replication)

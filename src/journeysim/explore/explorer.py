@@ -431,4 +431,5 @@ class Explorer:
             moves=moves,
             option=baseline.option,
         )
-        return Evaluation(first, today, what_if, sketch, load_scenario, request.checkpoint)
+        chosen = None if request.changes else baseline
+        return Evaluation(first, today, what_if, sketch, load_scenario, request.checkpoint, chosen)

@@ -208,7 +208,8 @@ class Judgement:
     steps : like ``effects``, for the mean wait or the days of work at each touchpoint.
     delays : the touchpoints before which the what-if changes a delay.
     figures : the answer's texts for today and the what-if, by language and then by metric or, for the mean
-        wait at a touchpoint, by ``queue/NAME``.
+        wait at a touchpoint, by ``queue/NAME``. Unless the what-if is recommended, ``headline_with_price``
+        adds its NPV or cost to an ``{effect}``.
     """
 
     verdict: str
@@ -235,6 +236,7 @@ class Snapshot:
     today, what_if : the figures without and with the changes.
     effect : the differences in customers and money; None as long as ``what_if.market`` is None.
     judgement : the decision on the what-if; None until all replications finish, or if nothing is changed.
+        For one of a market scenario's own options, it also waits for the others, for which the tests allow.
     moves : a phrase for each slider that differs from today, by language.
     option : the scenario's own option from which the what-if starts, if any.
     npv_replications_done : the number of finished simulations of 36 months while the NPV is pending, and

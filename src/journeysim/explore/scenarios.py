@@ -132,6 +132,21 @@ class Baseline:
             )
         return scenario
 
+    def list_alternatives(self) -> list[str]:
+        """Return the options for which the scenario's answer allows when it tests the chosen one."""
+        is_market = self.original is not None and self.original.baseline_option.market is not None
+        return [each.name for each in self.own_options if is_market and self.option not in (None, each.name)]
+
+    def build_contest(self, alternatives: Sequence[str]) -> Scenario:
+        """Return a scenario with the baseline, some of its `own_options`, and then the what-if."""
+        # A space keeps an option apart from the two names that the page gives.
+        others = {
+            name + " " * (name in (DEFAULT_OPTION_NAME, WHAT_IF)): self.with_option(name).entry
+            for name in alternatives
+        }
+        options = {DEFAULT_OPTION_NAME: {}, **others} | self._build_options({})
+        return apply_arguments(self.scenario, None, {"options": options})
+
     def _build_options(self, changes: Mapping[str, Any]) -> dict[str, Any]:
         what_if = {**self.entry, "set": {**self.entry.get("set", {}), **convert_value(changes)}}
         if outdated := {*list_confirmations(self.entry)} - {*list_confirmations(what_if)}:

@@ -132,11 +132,11 @@ def test_option_without_effect_looks_the_same_and_replays_two_options(run, monke
     before, after = Layout(town).sample_tellings(100)
     assert [*replayed] == ["Today", "Dearer"]
     assert before == after
-    assert write_title(town) == "Dearer: just as many customers after 2 months"
+    assert write_title(town).startswith("Dearer: just as many customers after 2 months, and it has a")
 
 
 def test_uncertain_result_says_so(town):
-    assert write_title(replace(town, is_clear=False)).endswith("but this may be chance")
+    assert "months, but this may be chance" in write_title(replace(town, is_clear=False))
 
 
 @pytest.mark.parametrize(

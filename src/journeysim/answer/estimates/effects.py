@@ -9,7 +9,6 @@ import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
-from operator import attrgetter
 from typing import Literal
 
 from journeysim.answer.estimates.results import Comparison, MetricKey, OptionResult
@@ -91,7 +90,7 @@ class MetricEffect:
 
     @property
     def judgement(self) -> Literal["better", "worse", "uncertain", "same"]:
-        """How every surface marks the effect. Only a significant effect is better or worse."""
+        """How the decision counts the effect. Only a significant effect is better or worse."""
         if self.is_significant:
             return "better" if self.gain > 0 else "worse"
         return "uncertain" if self.size is EffectSize.UNCERTAIN else "same"
@@ -114,7 +113,7 @@ def compare_options(
     key: MetricKey,
     baseline: OptionResult,
     others: Sequence[OptionResult],
-    is_clear: Callable[[Comparison], bool] = attrgetter("real"),
+    is_clear: Callable[[Comparison], bool],
 ) -> dict[str, MetricEffect]:
     """Return the effect of every option on one metric, by option name.
 

@@ -101,7 +101,7 @@ def find_turning_year(card: Scorecard, option: OptionResult, *, is_clear: bool =
     later = _extrapolate_gains(card, option)
     is_later_clear = paired_difference(later.sum(axis=0), np.zeros(npv.sample_count)).p < SIGNIFICANCE_LEVEL
     turned = np.flatnonzero((npv.mean + later.mean(axis=1).cumsum()) * npv.mean < 0)
-    if not turned.size or (is_clear and not (is_later_clear and (npv.is_significant or npv.pays_off))):
+    if not turned.size or (is_clear and not (is_later_clear and npv.is_clear)):
         return None
     return NPV_MONTHS // MONTHS_PER_YEAR + 1 + int(turned[0])
 

@@ -113,6 +113,12 @@ class Row:
         """Return 1 if an option is clearly better, -1 if it is clearly worse, and otherwise 0."""
         return self.figure.sign * (1 if self.get_change(option) > 0 else -1) * self.is_changed(option)
 
+    def classify(self, option: str) -> str:
+        """Return how every surface marks an option: "better", "worse", "uncertain", or not at all."""
+        if self.is_visible(option) and option not in self.clear:
+            return "uncertain"
+        return {1: "better", -1: "worse"}.get(self.judge(option), "")
+
     def get_relative_change(self, option: str) -> float:
         """Return the relative change. A share is measured from its nearer end, so 91% to 93% is 9 to 7."""
         pair, change = (self.reference, self.levels[option]), self.get_change(option)

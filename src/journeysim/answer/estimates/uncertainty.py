@@ -145,6 +145,11 @@ class Spread(NamedTuple):
     low: float
     high: float
 
+    @property
+    def is_sure(self) -> bool:
+        """Whether the whole range lies on one side of zero."""
+        return self.low * self.high > 0
+
     def round_to_precision(self) -> Spread:
         """Return the figures without the digits that the range shows to be unknown.
 
@@ -233,6 +238,11 @@ class GainDistribution:
     def spread(self) -> Spread:
         """The mean gain and its `range`."""
         return Spread(self.mean, *self.range)
+
+    @property
+    def is_clear(self) -> bool:
+        """Whether the mean gain or loss is more than chance."""
+        return self.is_significant or bool(self.pays_off)
 
     @property
     def pays_off(self) -> bool | None:

@@ -101,6 +101,6 @@ def describe_break_even(ranking: Ranking) -> str:
         does = _("breaks even in month {n}").format(n=month)
     else:
         does = _("does not pay back within ten years (extrapolated)")
-    if not (gains.is_significant or gains.pays_off) or year != account.turning_year:
+    if not gains.is_clear or year != account.turning_year:
         does = _("{does} on average, but that is uncertain").format(does=does)
     return finish_sentence(_("{option} {does}").format(option=quote_name(ranking.subject), does=does))

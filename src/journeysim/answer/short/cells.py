@@ -213,6 +213,5 @@ def format_cell(row: Row, option: str) -> Cell:
         return Cell(_("too few") if option in row.thin else "-")
     if option in row.mixed and row.figure.link == "satisfaction":
         return Cell(_("other mix"), level)
-    if row.is_visible(option) and option not in row.clear:
-        return Cell(format_figure(row, level) + UNCERTAIN_MARK, level, "uncertain")
-    return Cell(format_figure(row, level), level, {1: "better", -1: "worse"}.get(row.judge(option), ""))
+    judgement = row.classify(option)
+    return Cell(format_figure(row, level) + UNCERTAIN_MARK * (judgement == "uncertain"), level, judgement)

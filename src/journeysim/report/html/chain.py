@@ -16,10 +16,11 @@ from journeysim.answer.estimates.comparison import (
     SATISFIED_CASES,
     SERVICE_LEVEL,
 )
-from journeysim.answer.estimates.effects import EffectSize, MetricEffect, compare_options
+from journeysim.answer.estimates.effects import MetricEffect, compare_options
 from journeysim.answer.estimates.gain_sources import KEPT, split_customers
 from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.estimates.results import MetricKey, OptionResult
+from journeysim.answer.estimates.rows import read_exact_row
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.wording.bases import explain_bases, explain_endings
@@ -113,11 +114,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
         change = _("with “{option}”, it takes {days} days").format(
             option=option.name, days=format_value(effect, effect.after)
         )
-        clause = (
-            describe_no_difference(option)
-            if effect.size is EffectSize.SAME
-            else qualify(change, is_significant=effect.is_significant)
-        )
+        clause = _qualify_change(change, card, option, key) or describe_no_difference(option)
     sentence = compose_sentence(finding, clause)
     return ChainPart("waits", _("The waits"), sentence, bars=BarChart(title, bars), note=selection.note)
 
@@ -199,7 +196,15 @@ def _get_share(
     """Return an option's effect on a share, over the same people as in the answer."""
     results = {each.name: each for each in _list_queueing(card)}
     baseline = results.pop(card.baseline.name)
-    return compare_options(MetricKey(scope, name, metric), baseline, [*results.values()])[option.name]
+    return compare_options(MetricKey(scope, name, metric), baseline, [*results.values()], card.is_clear)[
+        option.name
+    ]
+
+
+def _qualify_change(clause: str, card: Scorecard, option: OptionResult, *keys: MetricKey) -> str:
+    """Return a clause on some figures with any doubt of the answer's table, or nothing if that marks none."""
+    marks = {read_exact_row(card, key, is_asked=True).classify(option.name) for key in keys} - {""}
+    return qualify(clause, is_significant=marks != {"uncertain"}) if marks else ""
 
 
 def _add_base(card: Scorecard, note: str) -> str:
@@ -216,9 +221,8 @@ def _describe_own_peak(
     The result is empty if the option makes no difference, or if it changes only some days.
     """
     names = (card.run.half_hours[each] for each in (start, today_start) if each is not None)
-    effects = [_get_share(card, option, SERVICE_LEVEL, "half_hour", name) for name in names]
-    effects.append(_get_share(card, option, SERVICE_LEVEL))
-    if all(effect.size is EffectSize.SAME for effect in effects) or _describe_day_change(card, option):
+    keys = [MetricKey("half_hour", name, SERVICE_LEVEL) for name in names]
+    if _describe_day_change(card, option):
         return ""
     clause = (
         _("with “{option}”, the share is {peak} ({share} over the whole day)")
@@ -230,7 +234,7 @@ def _describe_own_peak(
         peak=late,
         share=_format_shortfall(card, option, SERVICE_LEVEL),
     )
-    return qualify(clause, is_significant=any(effect.is_significant for effect in effects))
+    return _qualify_change(clause, card, option, *keys, MetricKey("all", "", SERVICE_LEVEL))
 
 
 def _describe_day_change(card: Scorecard, option: OptionResult) -> str:
@@ -314,14 +318,12 @@ def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, met
         return _("with “{option}”, only the mix of cases changes").format(option=option.name)
     if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(card, option)):
         return on_its_days
-    if effect.size is EffectSize.SAME:
-        return describe_no_difference(option)
     clause = (
         _("with “{option}”, that share falls to {share}")
         if effect.gain > 0
         else _("with “{option}”, that share rises to {share}")
     ).format(option=option.name, share=_format_shortfall(card, option, metric))
-    return qualify(clause, is_significant=effect.is_significant)
+    return _qualify_change(clause, card, option, effect.key) or describe_no_difference(option)
 
 
 def _build_feelings(context: ChainContext) -> ChainPart | None:
@@ -451,7 +453,8 @@ def _add_total(finding: str, card: Scorecard, option: OptionResult | None) -> st
     if option is None:
         return finding
     kept, total = split_customers(card, option).get(KEPT), card.get_effect(option, CUSTOMERS)
-    if not total.is_significant or (kept is not None and total.rounded_change == kept.number):
+    is_changed = read_exact_row(card, total.key).is_changed(option.name)
+    if not is_changed or (kept is not None and total.rounded_change == kept.number):
         return finding
     # The first page quotes the total, which would otherwise seem to contradict this number.
     return _("{effect} ({total} customers in all, counting newcomers)").format(

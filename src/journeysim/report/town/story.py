@@ -17,7 +17,7 @@ from journeysim.answer.estimates.comparison import (
 from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.estimates.gain_sources import KEPT, WON, CustomerGain, split_customers
 from journeysim.answer.estimates.peak_hours import has_worst_hour
-from journeysim.answer.estimates.results import MetricKey
+from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.rows import Row, read_row
 from journeysim.answer.renewal import renew_run
 from journeysim.answer.replay import require_custom_rules
@@ -65,6 +65,7 @@ class Town:
     is_clear: bool  # whether their sum is
     times: list[Row]  # for the bank's sign: a wait or the days that a case takes, and any peak
     ranking: Ranking
+    option: OptionResult  # the results of the second side
     is_renewed: bool  # whether a new simulation stands in for a run of an earlier version
 
     @property
@@ -132,6 +133,7 @@ def read_town(given: Run, option: str | None) -> Town:
         is_clear=names[1] in customers.clear,
         times=_choose_times(ranking, names),
         ranking=ranking,
+        option=result,
         is_renewed=run is not given,
     )
 

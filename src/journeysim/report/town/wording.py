@@ -8,6 +8,8 @@ from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.renewal import NEW_PICTURE_WARNING
 from journeysim.answer.short.answer import explain_marks
 from journeysim.answer.short.cells import AnswerRow, format_months, format_overall, format_row
+from journeysim.answer.short.clauses import Clause, join_clauses
+from journeysim.answer.short.verdict import describe_price
 from journeysim.language import _, join_sentences, translate_plural
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.drawing.formats import format_option_name
@@ -15,7 +17,7 @@ from journeysim.report.town.story import LEAVE, Town
 
 
 def write_title(town: Town) -> str:
-    """Return the result, which is the sum of the customers kept and won."""
+    """Return the sum of the customers kept and won, and the price unless the answer chooses this gain."""
     total = sum(gain.number for gain in town.gains)
     if total > 0:
         result = translate_plural(
@@ -30,7 +32,11 @@ def write_title(town: Town) -> str:
     title = _("{option}: {result}, but this may be chance") if total and not town.is_clear else ""
     result = result.format(n=abs(total), months=format_months(town.months))
     option = format_option_name(town.sides[1].name)
-    return title.format(option=option, result=result) or _add_label(option, result)
+    title = title.format(option=option, result=result) or _add_label(option, result)
+    if total > 0 and town.option.name == town.ranking.decision.option:
+        return title
+    price = describe_price(town.ranking, town.option)
+    return join_clauses([Clause(total * town.is_clear, title), *filter(None, [price])])
 
 
 def _add_label(label: str, text: str) -> str:

@@ -1,0 +1,107 @@
+"""The answer, the chain, the sweep, the town and the live page agree on the same simulations."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from tests.support.pages.explore_page import serve
+from tests.support.synthetic_runs import make_run
+
+import journeysim
+from journeysim.answer.estimates.comparison import BAD_STORIES, CUSTOMERS, GOOD_STORIES, NPV, RETENTION
+from journeysim.answer.short.answer import build_short_answer, rank_rows
+from journeysim.answer.short.verdict import describe_price
+from journeysim.report.figures.chain_content import build_chain_content
+from journeysim.report.figures.sweep_content import build_sweep_content
+from journeysim.report.town.story import read_town
+from journeysim.report.town.wording import list_story_rows, write_title
+
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.InputWarning")]
+
+SCENARIO = yaml.safe_load("""
+scenario: Corner
+journey:
+  journey: Corner
+  currency: EUR
+  hours: {mon: 09:00-13:00}
+  arrivals: 24 per hour
+  patience: 20-60 min
+  margin_per_year: 300
+  staff: {tellers: {count: 2, cost_per_hour: 25}}
+  touchpoints: {counter: {served_by: tellers, service_time: 5 min}}
+market: {customers: 600, months: 12, warm_up_months: 2}
+replications: 6
+options:
+  Today: {}
+  Three: {staff.tellers.count: 3}
+  Four: {set: {staff.tellers.count: 4}, cost_per_year: 40000}
+  One: {staff.tellers.count: 1}
+""")
+PRICE = "it has an uncertain three-year NPV of −50,000 EUR"
+
+
+@pytest.fixture(scope="module")
+def run():
+    return journeysim.run(SCENARIO, jobs=1, steps=False, progress=None)
+
+
+@pytest.fixture(scope="module")
+def explorer():
+    with journeysim.Explorer(SCENARIO, jobs=1) as created:
+        yield created
+
+
+@pytest.mark.parametrize(
+    ("option", "mark"), [("Three", "uncertain"), ("Four", "uncertain"), ("One", "worse")]
+)
+def test_every_surface_has_the_marks_of_the_answer(run, explorer, option, mark):
+    answer = {row.key.metric: row.cells[option] for row in build_short_answer(run).rows if row.key.of_all}
+    assert answer[CUSTOMERS].judgement == mark
+
+    chain, town = build_chain_content(run, option), read_town(run, option)
+    page, sweep = explorer.evaluate(option=option).judgement, build_sweep_content(run).panels[""]
+    for metric in (CUSTOMERS, RETENTION, BAD_STORIES, GOOD_STORIES):
+        assert (
+            page.effects[metric] == chain.overall[metric].cells[option].judgement == answer[metric].judgement
+        )
+    assert page.figures["en"][NPV][1] == chain.overall[NPV].cells[option].text == answer[NPV].text
+    swept = {key.metric: panel.row.cells[option].judgement for key, panel in sweep.items()}
+    assert {RETENTION, BAD_STORIES, NPV} <= swept.keys()
+    assert swept == {metric: answer[metric].judgement for metric in swept}
+    assert ("may be chance" in write_title(town)) == (mark == "uncertain")
+    assert [row.cells[option] for row in list_story_rows(town)] == [answer[BAD_STORIES], answer[GOOD_STORIES]]
+    assert town.gains == tuple(path.customers for path in chain.paths[:2])
+
+
+def test_the_other_options_decide_a_close_case(run, explorer):
+    (close,) = run.differences.filter(option="Three", scope="all", metric=CUSTOMERS, month=0).to_dicts()
+    assert close["p"] < 0.05 < close["p_adjusted"]
+    assert explorer.evaluate({"staff.tellers": 3}).judgement.effects[CUSTOMERS] == "better"
+
+
+def test_only_a_recommended_gain_goes_without_its_price(run, explorer):
+    assert run.recommendation["option"] == "Three"
+    assert "NPV" not in write_title(read_town(run, "Three"))
+    assert "headline_with_price" not in explorer.evaluate(option="Three").judgement.figures["en"]
+    assert write_title(read_town(run, "Four")).endswith(PRICE)
+
+
+def test_the_live_page_names_the_price_of_a_ticked_option(explorer, opened):
+    with serve(explorer) as server:
+        page = opened(server.address, is_ours=False)
+        page.select_option("#option", "Four")
+        page.locator("body:not(.preliminary) h1", has_text=PRICE).wait_for(timeout=120_000)
+        assert page.locator("article.better").count()
+        assert "−50,000 EUR?" in page.inner_text("#details")
+        assert "may be random variation" in page.inner_text("h1")
+        page.context.close()
+
+
+@pytest.mark.parametrize(
+    ("entry", "price"),
+    [("cost_per_year: 900000", "it costs 900,000 CNY a year"), ("cost_per_year: 0", "it is not recommended")],
+)
+def test_without_an_npv_the_price_is_the_cost(entry, price):
+    options = f"  Today: {{}}\n  Plan: {{set: {{staff.tellers.time_factor: 0.9}}, {entry}}}\n"
+    ranking = rank_rows(make_run(options, {"Plan": {"wait_mean_min": (-0.1, 0.01)}}))
+    assert describe_price(ranking, ranking.result).text == price
