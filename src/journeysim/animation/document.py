@@ -16,19 +16,18 @@ from journeysim.animation.ending import build_town_data
 from journeysim.animation.people import (
     build_record,
     choose_featured,
-    count_exits,
+    list_extra_waits,
     list_other_waits,
     number_customers,
     pack_people,
 )
 from journeysim.animation.sample import Average, Record, Sample, choose_sample
 from journeysim.animation.scene import find_main_wait, lay_out_scene
-from journeysim.animation.staff import iter_staff
+from journeysim.animation.staff import assign_desks, iter_staff
 from journeysim.answer.decision.decide import find_pictured_option
 from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError, suggest_name
-from journeysim.experience.visits import PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.language import Language, _, get_language, join_sentences, lazy_format, use_language
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
@@ -47,6 +46,7 @@ from journeysim.utils.files import check_writable_file, write_atomically
 from journeysim.utils.tones import TONES
 
 PAGE_FOLDER = Path(__file__).parent / "page"
+_PLAYER_SCRIPTS = ("figures.js", "people.js", "staff.js", "crowd.js", "player.js")
 _MAX_PLAYBACK_S, _MAX_DAY_S = 100, 2.0
 """The longest playback, and the longest time that a day of a long journey takes in it."""
 _MIN_SHARED = 0.98
@@ -139,7 +139,7 @@ def animate(
             [PAGE_FOLDER],
             "animation.html",
             ["player.css", "animation.css"],
-            ["staff.js", "crowd.js", "player.js", *(["town_player.js"] if town else []), "animation.js"],
+            [*_PLAYER_SCRIPTS, *(["town_player.js"] if town else []), "animation.js"],
             {"animation": data, "town": town, "language": str(get_language())},
             [get_language()],
         )
@@ -176,35 +176,42 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     origin, end = _find_span(sample, cases)
     causes: list[str] = cases["cause"].drop_nulls().unique().sort().to_list()
     customers = number_customers(sample.records)
-    scene = lay_out_scene(content, count_exits(content, sample.records))
+    desks = assign_desks(content)
+    staffed = {stop for stops in desks.values() for stop in stops}
+    scene = lay_out_scene(content, staffed, [list_extra_waits(content, each) for each in tallies])
     shown = _describe_sample(run, sample)
     return scene | {
-        "context": " · ".join(filter(None, [content.context, content.money])),
+        "context": _describe_context(content),
         "headline": _("On average, {finding}").format(finding=content.change or content.headline),
         "shown": shown,
-        "note": join_sentences(
-            [shown, *_describe_basis(sample), *content.explain_times(), *describe_replay(run)]
-        ),
+        "note": join_sentences([shown, *_describe_basis(sample), *describe_replay(run)]),
         "is_long": sample.is_long,
         # the clock at time 0; the seconds shown, recorded and needed to play
         "start": origin.isoformat(),
         "length": (end - origin).total_seconds(),
         "record_end": (cases.select(pl.max_horizontal("start", "end").max()).item() - origin).total_seconds(),
         "seconds": min(_MAX_PLAYBACK_S, sample.days * _MAX_DAY_S if sample.is_long else math.inf),
-        "thresholds": [round(100 * each) for each in (SATISFIED_THRESHOLD, PROMOTER_THRESHOLD)],
         "endings": [_describe_ending(content, cause) for cause in causes],
         "featured": choose_featured(sample.records, customers, averages),
         "bands": [
             geometry
             | {"title": band.title, "averages": _describe_averages(band, find_main_wait(content))}
-            | {"people": pack_people(record, customers, causes, origin)}
+            | {"people": pack_people(tally, record, customers, causes, origin)}
             | {"others": list_other_waits(content, tally, sample, origin)}
-            | {"staff": [*iter_staff(run.scenario, content, tally, sample, customers, origin)]}
+            | {"staff": [*iter_staff(run.scenario, content, tally, desks, sample, customers, origin)]}
             for band, geometry, record, tally in zip(
                 content.bands, scene["bands"], sample.records, tallies, strict=True
             )
         ],
     }
+
+
+def _describe_context(content: SlideContent) -> str:
+    """Return the line above the headline. Its money names the option if the verdict is about another."""
+    money, option = content.money, content.bands[-1].title
+    if money and not content.context.endswith(option):
+        money = _("{subject}: {text}").format(subject=option, text=money)
+    return " · ".join(filter(None, [content.context, money]))
 
 
 def _build_records(scenario: Scenario, content: SlideContent) -> list[Record]:

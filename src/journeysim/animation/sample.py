@@ -40,7 +40,8 @@ class Record:
     # `CASE`, is_whole (began after the warm-up), start, end, cause, kind (finished, gave_up or lost),
     # case_score and minutes. The last five are null while the case is open.
     cases: pl.DataFrame
-    # `CASE`, column, parallel, start, end, rating and minutes (null unless it counts for the column's mean)
+    # `CASE`, column, stop, parallel, start, end, extra_wait (seconds, null outside a queue) and minutes (null
+    # unless it counts for the column's mean)
     stays: pl.DataFrame
 
     def keep(self, cases: pl.DataFrame) -> Record:

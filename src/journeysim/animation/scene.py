@@ -1,69 +1,56 @@
-"""The background of the animation: the slide's columns and bands as SVG, and their geometry."""
+"""The place in which an animation plays: a floor for each option under the slide's headings, as SVG."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import asdict, replace
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from html import escape
+from itertools import accumulate
 from typing import Any, NamedTuple
 
 import numpy as np
 
 from journeysim.language import _
-from journeysim.report.drawing.curve import Mood, build_face
+from journeysim.report.drawing.curve import TAB_FILL, WHITE
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
     Align,
     Box,
-    Font,
     Outline,
     Shape,
     TextBlock,
-    TextRole,
-    centre_text,
-    measure_text,
     outline_box,
-    wrap_to_width,
 )
-from journeysim.report.drawing.slide import Band, SlideContent, lay_out_columns, lay_out_headings, shade_waits
-from journeysim.report.drawing.slide.band import (
-    FINISHED_COLOUR,
-    OPEN_COLOUR,
-    STEP_COLOUR,
-    WAITING_COLOUR,
-    lay_out_flow,
-    lay_out_times,
-    lay_out_work,
-)
-from journeysim.report.drawing.slide.columns import measure_captions
-from journeysim.report.drawing.slide.labels import GAP
+from journeysim.report.drawing.slide import SlideContent
+from journeysim.report.drawing.slide.grid import DARK, LIGHT, name_stop, share_width
+from journeysim.report.drawing.slide.headings import lay_out_headings
+from journeysim.report.drawing.slide.icons import build_icon
+from journeysim.report.drawing.slide.stops import Stop
+from journeysim.report.drawing.tally import Part
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
-_LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
+_WIDTH, _HEIGHT = 10.4, 5.85
 """The picture in inches, which leaves room on a slide for the headline, the totals and the controls."""
-_COLUMN_WIDTH = 0.5
-"""The mean width of a column below which the picture grows."""
-_TITLE_HEIGHT, _EXITS_HEIGHT, _LANE_HEIGHTS = 0.34, 0.33, (0.8, 3.6)
-_TINTS = {
-    STEP_COLOUR: "#A9C6E3",
-    WAITING_COLOUR: "#C3D8EC",
-    OPEN_COLOUR: "#DAE7F4",
-    FINISHED_COLOUR: "#ECF0F4",
-}
-"""The band is paler than on the slide, so that the faces stand out."""
+_TOTALS_WIDTH, _MAX_WIDTH = 2.9, 13.1
+"""As in ``player.css``: the room beside the picture, and the width beyond which it scrolls."""
+_STOP_WIDTHS = 0.6, 0.85
+"""The least mean width of a column, and the one that it gets if the picture then need not scroll."""
+_TITLE_HEIGHT, _NAME_HEIGHT, _CAPTION_HEIGHT, _GAP = 0.28, 0.25, 0.38, 0.05
+_DESK_SHARE, _DESK_SHAPE, _FIGURE_SHARE = 0.31, 0.65, 0.7
+"""A desk's most height, relative to the floor's and to the narrowest column, and a customer's beside it."""
+_WIDE_CAPTION = 4.5
+"""In a narrower column, the label of an extra wait takes a row of its own."""
 _ANCHORS = {Align.LEFT: "start", Align.CENTRE: "middle", Align.RIGHT: "end"}
-_FACE_POINTS = 24
-_EXIT_FONTS, _MAX_EXIT_WIDTH = (Font(13.5, bold=True), Font(8)), 1.0
-"""The fonts of a running count and its label, as in ``player.css``, and the width of the longest label."""
 
 
-class ExitCounter(NamedTuple):
-    """A running count below the bands."""
+class _Areas(NamedTuple):
+    """The parts of one column of a floor, from the top. A wait between contacts has only the last three."""
 
-    column: int
-    kind: str  # gave_up, lost or enquiries
-    label: str
-    most: int  # the largest number that it will show
+    names: Box  # of the staff groups
+    desks: Box
+    floor: Box  # for those who are not in the line
+    line: Box
+    caption: Box
 
 
 def find_main_wait(content: SlideContent) -> int | None:
@@ -76,106 +63,105 @@ def find_main_wait(content: SlideContent) -> int | None:
     return content.focus if content.focus in minutes else max(minutes, key=minutes.__getitem__, default=None)
 
 
-def lay_out_scene(content: SlideContent, exits: Sequence[ExitCounter]) -> dict[str, Any]:
-    """Return the picture and the faces as SVG, with the geometry of the columns and bands."""
+def find_stop(content: SlideContent, part: Part) -> int | None:
+    """Return the index of the stop that shows a part. A queue stands before its step, however it is timed."""
+    stops = [*enumerate(content.stops)]
+    steps = (
+        n for n, each in stops if part.kind == "queue" and each.main.column.parts[0] == ("step", part.place)
+    )
+    owners = (n for n, each in stops if any(part in its.column.parts for its in each.stretches))
+    return next(steps, next(owners, None))
+
+
+def lay_out_scene(
+    content: SlideContent, staffed: Collection[int], extra_waits: Sequence[Sequence[float]]
+) -> dict[str, Any]:
+    """Return the picture as SVG, with the geometry of its columns and floors in inches.
+
+    ``staffed`` are the stops that have desks, and ``extra_waits`` has minutes by option and stop.
+    """
+    boxes = _lay_out_columns(content.stops)
+    shapes, first = lay_out_headings(content.stops, boxes, 0.0, has_icons=False)
+    width = boxes[-1].right
+    bottom = _HEIGHT * (min(width, _MAX_WIDTH) + _TOTALS_WIDTH) / (_WIDTH + _TOTALS_WIDTH)
+    height, bands = (bottom - first) / len(content.bands), []
+    floor_height = height - _TITLE_HEIGHT - _GAP
+    desk = min(_DESK_SHARE * floor_height, _DESK_SHAPE * min(box.width for box in boxes))
+    for number, colour in enumerate((BASELINE_COLOUR, OPTION_COLOUR)[: len(content.bands)]):
+        top = first + number * height
+        columns = [replace(box, y=top + _TITLE_HEIGHT, height=floor_height) for box in boxes]
+        places = []
+        for index, (stop, column) in enumerate(zip(content.stops, columns, strict=True)):
+            areas = _divide_column(
+                stop, column, desk, has_extra_wait=any(each[index] for each in extra_waits)
+            )
+            shapes += _furnish_column(stop, column, None if index in staffed else areas.desks)
+            place = {key: _describe_box(box) for key, box in areas._asdict().items()}
+            places.append(place | {"extra_wait": 60 * extra_waits[number][index]})
+        shapes.append(Outline(((0, columns[0].y), (width, columns[0].y)), stroke=colour, width=2))
+        title = _describe_box(Box(0, top, width, _TITLE_HEIGHT))
+        bands.append({"top": top, "height": height - _GAP, "title_box": title, "places": places})
+    size = f"{width * POINTS_PER_INCH:.1f} {bottom * POINTS_PER_INCH:.1f}"
     main = find_main_wait(content)
-    boxes = lay_out_columns(content, _LEFT, max(_WIDTH, _LEFT + _COLUMN_WIDTH * len(content.columns)))
-    headings, first = lay_out_headings(content, boxes, 0.0)
-    top, width = first + measure_captions(content) + 0.03, boxes[-1].right + 0.1
-    margins = sum(_lay_out_band(content, band, boxes, 0.0, 0.0).bottom for band in content.bands)
-    room = _HEIGHT * width / (_WIDTH + 0.1) - top - margins
-    lane = min(max(room / len(content.bands), _LANE_HEIGHTS[0]), _LANE_HEIGHTS[1])
-    shapes, times, bands = [*headings], [], []
-    for band in content.bands:
-        layout = _lay_out_band(content, band, boxes, top, lane)
-        title, right = _lay_out_title(band.title, top, width, is_option=band is not content.bands[0])
-        shapes += [*layout.shapes, *title]
-        times += layout.times
-        geometry = {"lane": asdict(layout.lane), "blocks": [*map(asdict, layout.blocks)]}
-        bands.append({"top": top, "height": layout.bottom - top, "title_width": right, **geometry})
-        top = layout.bottom
-    size = f"{width * POINTS_PER_INCH:.1f} {top * POINTS_PER_INCH:.1f}"
-    unmarked = replace(content, columns=tuple(replace(each, is_worst=False) for each in content.columns))
-    svg = _format_svg([*shade_waits(unmarked, boxes, first, top), *shapes])
-    faces = [build_face((0, 0), _FACE_POINTS / POINTS_PER_INCH, mood) for mood in Mood]
     return {
-        "picture": f'<svg viewBox="0 0 {size}">{svg}<g class="average">{_format_svg(times)}</g></svg>',
+        "picture": f'<svg viewBox="0 0 {size}">{_format_svg(shapes)}</svg>',
         "width": width,
-        "height": top,
-        "faces": [[*map(_describe_path, face)] for face in faces],
-        "columns": [
-            {"x": box.x, "width": box.width, "is_wait": column.is_wait, "is_focus": number == main}
-            | {"title": column.name}
-            for number, (column, box) in enumerate(zip(content.columns, boxes, strict=True))
+        "height": bottom,
+        "figure_size": _FIGURE_SHARE * desk,
+        "stops": [
+            {"x": box.x, "width": box.width, "title": name_stop(stop), "is_wait": stop.main.column.is_wait}
+            | {"is_phone": stop.icon == "phone"}
+            for stop, box in zip(content.stops, boxes, strict=True)
         ],
-        "exits": _lay_out_exits(exits, boxes),
+        "main_wait": None if main is None else _describe_wait(content, main),
+        "end_title": content.columns[-1].title,
+        "totals_title": _("Whole visit") if content.figures.is_single_visit else _("Whole case"),
         "bands": bands,
     }
 
 
-def _lay_out_exits(exits: Sequence[ExitCounter], boxes: Sequence[Box]) -> list[dict[str, Any]]:
-    """Place the counts side by side, without the longest labels where one is pushed out of its column."""
-    centres, reach = (
-        np.array([getattr(boxes[each.column], key) for each in exits]) for key in ("middle", "width")
-    )
-    numbers = np.array([measure_text(f"{each.most:,}", _EXIT_FONTS[0]) for each in exits])
-    texts = [wrap_to_width(each.label, _EXIT_FONTS[1], _MAX_EXIT_WIDTH, 1)[0] for each in exits]
-    labels = np.array([measure_text(text, _EXIT_FONTS[1]) for text in texts])
-    while True:
-        widths = np.maximum(numbers, labels) + GAP
-        packed = widths.cumsum() - widths / 2
-        shifts = centres - packed
-        xs = packed + (np.maximum.accumulate(shifts) + np.minimum.accumulate(shifts[::-1])[::-1]) / 2
-        strays = centres[abs(xs - centres) > reach / 2 + GAP]
-        excess = (labels - numbers) * (abs(centres[:, np.newaxis] - strays) < _MAX_EXIT_WIDTH).any(axis=1)
-        if not (excess > 0).any():
-            break
-        labels[excess.argmax()] = 0.0
+def _describe_box(box: Box) -> dict[str, float]:
+    return {"x": box.x, "y": box.y, "w": box.width, "h": box.height}
+
+
+def _describe_wait(content: SlideContent, number: int) -> dict[str, Any]:
+    column = content.columns[number]
+    return {"stop": find_stop(content, column.parts[0]), "title": column.name}
+
+
+def _lay_out_columns(stops: Sequence[Stop]) -> list[Box]:
+    """Return the slide's columns, with the spare width given to those that hold the most customers."""
+    least = max(_STOP_WIDTHS[0] * len(stops), min(_STOP_WIDTHS[1] * len(stops), _MAX_WIDTH))
+    minutes = [
+        [[cell.reached.value * cell.duration_min.value for cell in each.cells] for each in stop.stretches]
+        for stop in stops
+    ]
+    crowds = np.array([np.sqrt(np.nansum(each, axis=0).max()) for each in minutes]) + 1e-6
+    spare = max(_WIDTH - least, 0.0) * crowds / crowds.sum()
+    widths: list[float] = (spare + [box.width for box in share_width(stops, 0.0, least)]).tolist()
     return [
-        {
-            "column": each.column,
-            "kind": each.kind,
-            "x": x,
-            "label": text if width else "",
-            "title": each.label,
-        }
-        for each, x, text, width in zip(exits, xs.tolist(), texts, labels, strict=True)
+        Box(x, 0.0, width, 0.0) for x, width in zip(accumulate(widths, initial=0.0), widths, strict=False)
     ]
 
 
-class _BandLayout(NamedTuple):
-    shapes: list[Shape]
-    times: list[Shape]  # the averages, which a lesson hides until its answer
-    lane: Box
-    blocks: Sequence[Box]
-    bottom: float
+def _divide_column(stop: Stop, column: Box, desk: float, *, has_extra_wait: bool) -> _Areas:
+    caption = _CAPTION_HEIGHT * (1.8 if has_extra_wait and column.width < _WIDE_CAPTION else 1)
+    heights = [_NAME_HEIGHT, desk, 0.92 * _FIGURE_SHARE * desk]
+    heights.append(column.height - sum(heights) - caption)
+    if stop.main.column.is_wait:
+        heights = [_GAP, 0.0, column.height - _GAP - caption, 0.0]
+    rooms = zip(accumulate(heights, initial=column.y), [*heights, caption], strict=True)
+    return _Areas(*(Box(column.x + _GAP, y, column.width - 2 * _GAP, height) for y, height in rooms))
 
 
-def _lay_out_band(
-    content: SlideContent, band: Band, boxes: Sequence[Box], top: float, lane_height: float
-) -> _BandLayout:
-    """Stack the slide's rows, with room above and below for the page's running counts."""
-    times, y = lay_out_times(content, band, boxes, top + _TITLE_HEIGHT)
-    at = (0.02, top + _TITLE_HEIGHT + 0.11)
-    label = centre_text(_("Average"), Font(9, bold=True), at, TextRole.FAINT, Align.LEFT)
-    lane = Box(boxes[0].x, y, boxes[-1].right - boxes[0].x, lane_height)
-    flow, blocks = lay_out_flow(content, band, boxes, lane)
-    work, bottom = lay_out_work(band, boxes, lane.bottom + _EXITS_HEIGHT)
-    pale = [
-        replace(each, fill=_TINTS.get(each.fill, each.fill)) for each in flow if isinstance(each, Outline)
-    ]
-    return _BandLayout([*pale, *work], [label, *times], lane, blocks, bottom + 0.02)
-
-
-def _lay_out_title(title: str, top: float, width: float, *, is_option: bool) -> tuple[list[Shape], float]:
-    """Return the line above a band with the option's name, and the right edge of that name."""
-    ink, colour = (TextRole.ON_DARK, OPTION_COLOUR) if is_option else (TextRole.STRONG, BASELINE_COLOUR)
-    text = centre_text(title, Font(12, bold=True), (0.1, top + 0.135), ink, Align.LEFT)
-    line, label = (
-        Outline(((0, top), (width, top)), stroke=colour, width=1.2),
-        Box(0, top, text.box.width + 0.2, 0.27),
-    )
-    return [line, outline_box(label, colour), text], label.right
+def _furnish_column(stop: Stop, column: Box, sign: Box | None) -> Iterator[Shape]:
+    """Yield the floor of a column and, in place of any desks, the icon of its step."""
+    colour = TAB_FILL if stop.main.column.is_wait else LIGHT
+    yield outline_box(replace(column, x=column.x + 0.015, width=column.width - 0.03), colour)
+    if sign and sign.height:
+        size = min(sign.height, sign.width)
+        yield outline_box(Box(sign.middle - size / 2, sign.bottom - size, size, size), WHITE, radius=0.04)
+        yield from build_icon(stop.icon, (sign.middle, sign.bottom - size / 2), 0.65 * size, DARK)
 
 
 def _describe_path(outline: Outline) -> dict[str, Any]:
@@ -186,7 +172,7 @@ def _describe_path(outline: Outline) -> dict[str, Any]:
         "fill": outline.fill or "none",
         "stroke": outline.stroke or "none",
         "stroke-width": outline.width,
-    } | ({"stroke-dasharray": " ".join(map(str, outline.dash))} if outline.dash else {})
+    }
 
 
 def _format_svg(shapes: Iterable[Shape]) -> str:

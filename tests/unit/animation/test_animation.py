@@ -4,7 +4,7 @@ import re
 import webbrowser
 from datetime import datetime, timedelta
 from html import unescape
-from itertools import pairwise
+from itertools import combinations, product
 
 import polars as pl
 import pytest
@@ -53,6 +53,20 @@ COUNTER = {
 TIME = "journeysim.player.time"
 FACES = "journeysim.player.locateFaces()"
 SPOTS = f"{FACES}.map(({{x, y}}) => [x, y])"
+# The box of each label, figure and desk in the window.
+BOXES = """() => {
+    const { player } = journeysim;
+    const [{ left, top }, inch] = [player.canvas.getBoundingClientRect(), player.pixelsPerInch];
+    const place = ({ x, y, w, h }) => [left + x * inch, top + y * inch, w * inch, h * inch];
+    const kinds = "text, .floor-title b, .team, .waiting:not(.nobody), .extra-wait";
+    const labels = [...player.sheet.querySelectorAll(kinds)];
+    return {
+        labels: labels.map((each) => each.getBoundingClientRect()).map((r) => [r.x, r.y, r.width, r.height]),
+        people: player.placeFaces(0).map(({ spot: [x, y, h] }) =>
+            place({ x: x - 0.4 * h, y: y - h / 2, w: 0.8 * h, h })),
+        desks: player.crowds.flatMap(({ staff }) => staff.listDesks(player.time)).map((d) => place(d.box)),
+    };
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -74,6 +88,7 @@ def crowded():
         f"S{n}": {
             "served_by": "clerks",
             "service_time": "4 min",
+            "queue": {"extra_wait": "1 min"},
             "next": [refusal, {"to": f"S{n + 1}", "after": "1 day", "patience": "15 days"}],
         }
         for n in range(8)
@@ -89,9 +104,22 @@ def crowded():
 
 
 @pytest.fixture(scope="module")
-def files(permits, counter, tmp_path_factory):
+def helped():
+    """A visit of two steps, whose advisers can help at the counter and whose extra wait is sat out once."""
+    queue = {"extra_wait": {"once_per_visit": "3 min"}}
+    points = {
+        "Counter": {"served_by": "tellers", "service_time": "4 min", "queue": queue, "next": "Advice"},
+        "Advice": {"served_by": "advisers", "service_time": "2 min", "queue": queue},
+    }
+    journey = COUNTER | {"staff": {"tellers": 1, "advisers": 2}, "touchpoints": points}
+    options = {"Today": {}, "Help": {"staff.advisers.serves": ["Advice", "Counter"]}}
+    return journeysim.run(journey, options=options, days=1, replications=4, jobs=1, progress=None)
+
+
+@pytest.fixture(scope="module")
+def files(permits, counter, crowded, helped, tmp_path_factory):
     folder = tmp_path_factory.mktemp("animation")
-    runs = {"permits": permits, "counter": counter}
+    runs = {"permits": permits, "counter": counter, "crowded": crowded, "helped": helped}
     return {
         name: journeysim.animate(run).save(folder / f"{name}.html").as_uri() for name, run in runs.items()
     }
@@ -144,12 +172,12 @@ def test_faces_in_a_wait_are_as_many_as_its_count(show, files):
     in_wait = page.evaluate(
         """() => {
             const { player } = journeysim;
-            const { x, width } = player.animation.columns.find((each) => each.is_focus);
+            const { x, width } = player.animation.stops[player.animation.main_wait.stop];
             return player.crowds.map((crowd) =>
                 crowd.listFaces(player.time).filter(({ spot }) => spot[0] > x && spot[0] < x + width).length);
         }"""
     )
-    assert [int(text) for text in page.locator(".waiting b").all_inner_texts()] == in_wait
+    assert [int(text) for text in page.locator(".waiting.main b").all_inner_texts()] == in_wait
     assert in_wait[0] > in_wait[1] > 0
     spots = page.evaluate(SPOTS)
     assert len({tuple(each) for each in spots}) == len(spots)
@@ -164,17 +192,24 @@ def test_a_paused_page_shows_exactly_those_in_the_queue_and_at_the_desks(show, t
     count = """(time) => {
         const { player, seek } = journeysim;
         seek(time);
-        const xs = player.placeFaces(0).map(({ spot }) => spot[0]);
-        const { columns } = player.animation;
-        const faces = columns.map(({ x, width }) => xs.filter((at) => at > x && at < x + width));
-        return [Number(player.panels[0].present.textContent), ...faces.map(({ length }) => length)];
+        const [{ line }] = player.animation.bands[0].places;
+        const faces = player.placeFaces(0);
+        const atDesks = faces.filter(({ spot }) => spot[1] < line.y);
+        const counted = Number(document.querySelector(".waiting b").textContent);
+        const withFace = atDesks.filter(({ mood }) => mood);
+        return [counted, faces.length - atDesks.length, atDesks.length, withFace.length];
     }"""
     for second in range(300, 7200, 300):
         now = start + timedelta(seconds=second + 0.999)  # the page counts whole seconds
         present = run.timeline.filter(pl.col("start") <= now, pl.col("end") > now)
         waiting = present.filter(kind="queue").height
-        served = present.filter(pl.col("kind") != "queue", need="cash").height
-        assert page.evaluate(count, second) == [waiting, waiting, served, 0]
+        served = present.filter(pl.col("kind") != "queue")
+        assert page.evaluate(count, second) == [
+            waiting,
+            waiting,
+            served.height,
+            served.filter(need="cash").height,
+        ]
 
 
 def test_playback_starts_at_the_rush_and_ends_on_the_result(show, files, counter):
@@ -186,20 +221,100 @@ def test_playback_starts_at_the_rush_and_ends_on_the_result(show, files, counter
     assert page.locator(".result b.bad:visible").all_inner_texts() == bad
 
 
-def test_counts_of_losses_do_not_collide(show, crowded, tmp_path):
-    page = show(journeysim.animate(crowded, language="zh").save(tmp_path / "a.html").as_uri(), 390, 800)
+def overlap(one, other):
+    """Return whether two boxes share more than a pixel in both directions."""
+    return all(min(one[n] + one[n + 2], other[n] + other[n + 2]) - max(one[n], other[n]) > 1 for n in (0, 1))
+
+
+@pytest.mark.parametrize("name", ["crowded", "helped", "permits"])
+def test_no_label_crosses_a_shape_and_no_desk_moves(show, files, name):
+    page = show(files[name])
+    desks = page.evaluate(BOXES)["desks"]
+    for share in (0.2, 0.5, 0.8):
+        page.evaluate(f"journeysim.seek({share} * journeysim.player.animation.length)")
+        boxes = page.evaluate(BOXES)
+        assert boxes["desks"] == desks != []
+        assert boxes["people"]
+        pairs = [*combinations(boxes["labels"], 2), *product(boxes["labels"], boxes["people"] + desks)]
+        assert [pair for pair in pairs if overlap(*pair)] == []
+
+
+@pytest.mark.parametrize("name", ["counter", "crowded", "helped", "permits"])
+def test_the_faces_that_leave_agree_with_the_totals(show, files, name):
+    page = show(files[name])
     page.keyboard.press("End")
-    boxes = page.locator(".exit:visible").evaluate_all(
-        "all => all.map((each) => each.getBoundingClientRect().toJSON())"
+    moods = page.evaluate(
+        """() => journeysim.player.crowds.map((crowd) => {
+            const { time } = journeysim.player;
+            const ends = new Set(crowd.people.map(({ end }) => end).filter((end) => end < time));
+            return [...ends].flatMap((end) => crowd.listLeavers(end, 0.5).map(({ mood }) => mood));
+        })"""
     )
-    assert len(boxes) >= 16
-    assert all(one["right"] <= other["left"] for one, other in pairwise(boxes))
+    for key, mood in (("bad", -1), ("good", 1)):
+        assert read_totals(page, key) == [each.count(mood) for each in moods]
+        assert sum(read_totals(page, key)) > 0
+        assert page.evaluate(
+            f"journeysim.player.panels.map(({{street}}) => street.drawn.{key})"
+        ) == read_totals(page, key)
+
+
+def test_faces_sour_during_a_long_wait_and_stay_so_at_the_next_step(show, files):
+    moods = show(files["permits"]).evaluate(
+        """() => {
+            const [crowd] = journeysim.player.crowds;
+            const whole = crowd.people.filter((each) => each.isWhole && each.ending?.kind === "finished");
+            const read = (person, time) => crowd.constructor.getMood(person, time);
+            return whole.map((person) => {
+                const { start, end } = person.stays.find(({ isWait, isQueued }) => isWait && !isQueued);
+                return [start + 60, end - 60, person.end - 1].map((time) => read(person, time));
+            });
+        }"""
+    )
+    early, late, last = (each.count(-1) / len(moods) for each in zip(*moods, strict=True))
+    assert early < 0.5 < min(late, last)
+
+
+def test_the_scene_names_an_extra_wait_and_marks_those_who_sit_it_out(show, files):
+    page = show(files["helped"])
+    assert [" ".join(each.split())[-5:] for each in page.locator(".extra-wait").all_inner_texts()][1::2] == [
+        "3 min"
+    ] * 2
+    assert show(files["counter"]).locator(".extra-wait").count() == 0
+    moments = page.evaluate(
+        """() => Array.from({length: 240}, (_, i) => {
+            const [crowd] = journeysim.player.crowds;
+            const faces = crowd.listFaces(30 * i);
+            const isAtDesk = faces.some(({ spot }) => spot === crowd.staff.listDesks(0)[0].spot);
+            const delayed = faces.filter(({ isDelayed }) => isDelayed);
+            const recent = faces.filter(({ person }) => 30 * i - person.stays[0].start < 180);
+            return [isAtDesk, crowd.count(30 * i).waiting[0], delayed.length, recent.length];
+        })"""
+    )
+    assert all(delayed == recent for *_, delayed, recent in moments)
+    before_idle_teller = [(waiting, delayed) for is_busy, waiting, delayed, _ in moments if not is_busy]
+    assert all(waiting == delayed for waiting, delayed in before_idle_teller)
+    assert any(waiting for waiting, _ in before_idle_teller)
+
+
+def test_customers_walk_over_to_the_staff_who_help(show, files):
+    page = show(files["helped"])
+    assert page.locator(".team").all_inner_texts() == [
+        "Tellers",
+        "Advisers",
+        "Tellers",
+        "Advisers (also “Counter”)",
+    ]
+    walked = page.evaluate(
+        """() => journeysim.player.crowds.map(({ seated, animation }) =>
+            seated.some(({ stop, desk }) => stop === 0 && desk.spot[0] > animation.stops[1].x))"""
+    )
+    assert walked == [False, True]
 
 
 def test_cases_of_the_warm_up_are_there_from_the_start(show, files):
     page = show(files["permits"])
     page.keyboard.press("Home")
-    assert int(page.locator(".waiting b").first.inner_text()) > 10
+    assert int(page.locator(".waiting.main b").first.inner_text()) > 10
     assert read_totals(page, "finished") == [0, 0]
 
 
@@ -294,7 +409,7 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     html = LessonPage(load_lessons(tmp_path / "permits.yaml")).build_document().render_html()
     (tmp_path / "lesson.html").write_text(html, encoding="utf-8")
     page = show((tmp_path / "lesson.html").as_uri())
-    assert re.match(r"Fast\. Today \d+ of 100 gives? up on the way", page.locator("#message").inner_text())
+    assert re.match(r"Today: \d+ of 100 gives? up on the way.*“Fast”", page.locator("#message").inner_text())
     assert (
         page.locator("#change").inner_text()
         == "Delay from Apply to Collect {it} shortened from 6 days to 1 day."
@@ -321,18 +436,25 @@ def test_lesson_about_several_visits_plays_the_journey_and_hides_its_answer_unti
     assert len(page.evaluate("journeysim.quiz()")) == 1
 
 
-def test_staff_are_busy_while_they_serve_and_never_free_before_a_queue(show, files):
+def test_no_desk_is_free_before_a_queue_and_a_desk_that_an_option_lacks_stays_empty(show, files):
     moments = show(files["counter"]).evaluate(
-        """() => Array.from({length: 70}, (_, i) => {
-            journeysim.seek(100 * i);
-            return journeysim.player.crowds.map((crowd, band) => [
-                ...crowd.count(100 * i).columns.slice(0, 2).map(({present}) => present),
-                journeysim.player.panels[band].staffing[1].textContent,
-            ]);
-        })"""
+        """() => Array.from({length: 70}, (_, i) => journeysim.player.crowds.map((crowd) => {
+            const spots = crowd.listFaces(100 * i).map(({ spot }) => spot);
+            const desks = crowd.staff.listDesks(100 * i);
+            const served = desks.filter(({ spot }) => spots.includes(spot)).length;
+            return [crowd.count(100 * i).waiting[0], served, desks.map(({ state }) => state)];
+        }))"""
     )
     for tellers, course in enumerate(zip(*moments, strict=True), start=1):
-        assert {served for _waiting, served, _label in course} == {*range(tellers + 1)}
-        for waiting, served, label in course:
-            assert label == f"{served} of {tellers} busy"
+        assert {served for _waiting, served, _states in course} == {*range(tellers + 1)}
+        for waiting, served, states in course:
+            assert states == ["attentive"] * tellers + ["off"] * (2 - tellers)
             assert served == tellers or not waiting
+
+
+def test_the_money_names_its_option_beside_a_verdict_on_another(show, tmp_path):
+    journey = COUNTER | {"staff": {"tellers": {"count": 1, "cost_per_hour": 20}}}
+    options = {"Today": {}, "Two": {"staff.tellers.count": 2}, "Nine": {"staff.tellers.count": 9}}
+    run = journeysim.run(journey, options=options, days=3, replications=4, jobs=1, progress=None)
+    page = show(journeysim.animate(run, "Nine").save(tmp_path / "a.html").as_uri())
+    assert re.search(r"Two.* · Nine: costs ", page.inner_text("#context"))

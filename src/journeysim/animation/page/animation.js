@@ -3,7 +3,6 @@
 const SPEEDS = [0.25, 0.5, 1, 2, 4];
 const [TRACK_POINTS, RUSH_POINTS] = [160, 12];
 const RESULT_S = 5; // how long a playback rests on the journey's result before it goes on to the town
-const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "give up"];
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
 const { animation, town, language } = pageData;
@@ -148,9 +147,9 @@ function handleKey(event) {
 
 // Draw the crowd at the wait in focus along the time slider, and return the time at which its rush begins.
 function drawTrack() {
-  const focus = animation.columns.findIndex(({ is_focus: isFocus }) => isFocus);
+  const stop = animation.main_wait?.stop;
   const times = Array.from({ length: TRACK_POINTS + 1 }, (_, i) => (animation.length * i) / TRACK_POINTS);
-  const courses = player.crowds.map((crowd) => times.map((time) => crowd.count(time).columns[focus]?.present ?? 0));
+  const courses = player.crowds.map((crowd) => times.map((time) => crowd.count(time).waiting[stop] ?? 0));
   const peak = Math.max(1, ...courses.flat());
   const paths = courses.map((course) => course.map((count, i) => `${i / TRACK_POINTS} ${1 - (0.95 * count) / peak}`));
   $("#track>svg").innerHTML = paths.map((path, i) => `<path d="M${i ? path : `0,1,${path},1,1`}"/>`).join("");
@@ -160,6 +159,16 @@ function drawTrack() {
     .slice(0, animation.is_long ? TRACK_POINTS / 2 : -1)
     .map((count, i) => count * crowds.slice(i, i + RUSH_POINTS).reduce((total, each) => total + each));
   return times[weights.findIndex((weight) => weight >= 0.9 * Math.max(...weights))];
+}
+
+// Explain only what the picture contains.
+function buildLegend() {
+  const addKey = (...parts) => appendBox($("#legend"), "", {}, "span").append(...parts);
+  addKey(player.createFace(GOOD_FACE), translate("satisfied so far"));
+  addKey(player.createFace(BAD_FACE), translate("dissatisfied"));
+  if (player.crowds.some(({ others }) => others.length))
+    addKey(player.createFace(NO_FACE), translate("other customers"));
+  if (player.crowds.some(({ staff }) => staff.hasOtherWork)) addKey(translate("pale staff: busy elsewhere"));
 }
 
 function startPage() {
@@ -173,13 +182,7 @@ function startPage() {
   // A long headline shrinks before it takes a second line.
   const isWrapped = () => $("h1").clientHeight > 1.5 * parseFloat(getComputedStyle($("h1")).fontSize);
   for (let size = 1.9; size > 1.45 && isWrapped(); size -= 0.1) $("h1").style.setProperty("--size", size);
-  MOOD_NAMES.forEach((name, mood) =>
-    appendBox($("#legend"), "", {}, "span").append(player.createFace(mood), translate(name)),
-  );
-  const services = animation.bands.flatMap(({ staff }) => staff.flatMap((group) => group.services));
-  const addKey = (text) => appendBox($("#legend"), "", {}, "span").append(translate(text));
-  if (services.length) addKey("staff: ■ busy □ free");
-  if (services.some(([, , , id]) => id === null)) addKey("● other customers");
+  buildLegend();
   $("#speed").append(...SPEEDS.map((speed) => new Option(`${speed}×`, speed, false, speed === 1)));
   $("#speed").ariaLabel = translate("Playback speed");
   Object.assign($("#time"), { max: animation.length, ariaLabel: translate("Simulated time") });

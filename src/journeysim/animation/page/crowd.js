@@ -1,53 +1,77 @@
 // The customers of one option: where each is, and how they feel, at any moment. Everything is a function of the time,
 // so that playing, scrubbing and printing show the same. Times are simulated seconds, and lengths are inches.
 
-const [GOOD_FACE, FAIR_FACE, BAD_FACE, GAVE_UP_FACE] = [0, 1, 2, 3]; // the order of the faces
-const BEST_SCORE = 100;
-const FACE_SIZES = { largest: 0.4, legible: 0.19, smallest: 0.04 };
+const [GOOD_FACE, NO_FACE, BAD_FACE] = [1, 0, -1]; // the moods of `getPersonSprite`
+const LEGIBLE_FIGURE = 0.2;
+const PEN_UNITS = 1000; // to the inch, because `layOutCrowd` shrinks no figure below one unit
 
-const clampShare = (share) => Math.max(0, Math.min(1, share));
 const blendSpots = (from, to, share) => from.map((value, axis) => value + share * (to[axis] - value));
 const splitIntoRows = (numbers, width) =>
   Array.from({ length: numbers.length / width }, (_, i) => numbers.slice(i * width, (i + 1) * width));
 
 class Crowd {
   constructor(animation, band) {
-    Object.assign(this, { animation, band, columns: animation.columns });
+    Object.assign(this, { animation, band });
     this.staff = new Staff(animation, band);
     this.people = band.people.map((packed) => this.unpack(packed));
-    this.others = band.others.map(([column, start, end]) => ({ column, start, end, isWait: true }));
-    const own = this.people.flatMap(({ stays, enquiries }) => [...stays, ...enquiries]);
-    const stays = [...own, ...this.others].filter(({ start, end }) => start < end).sort((a, b) => a.start - b.start);
-    this.staysByColumn = this.columns.map((_, column) => stays.filter((stay) => stay.column === column));
+    this.others = band.others.map((row) => this.createStay(...row));
+  }
+
+  // Only a queue has an extra wait, which may be 0.
+  createStay(stop, start, end, extraWait = null) {
+    const isAway = this.animation.stops[stop].is_wait;
+    const isQueued = extraWait !== null && !isAway;
+    return { stop, start, end, isQueued, isWait: isAway || isQueued, joins: start + (extraWait ?? 0) };
   }
 
   // See `pack_people` for the format.
-  unpack([id, isWhole, ending, end, score, packedStays, enquiries]) {
-    let feeling = BEST_SCORE;
-    const parts = splitIntoRows(packedStays, 4).map(([column, start, duration, rating]) => {
-      const [before, isWait] = [feeling, this.columns[column].is_wait];
-      feeling = isWait ? Math.min(feeling, rating ?? feeling) : (rating ?? feeling);
-      return { column, start, end: start + (duration ?? Infinity), rating, before, after: feeling, isWait };
-    });
-    // The consecutive parts of a column make one stay.
+  unpack([id, isWhole, ending, end, isBad, packedStays, enquiries, turns]) {
+    // The consecutive parts of a wait between contacts make one stay.
     const stays = [];
-    for (const part of parts) {
-      if (part.column !== stays.at(-1)?.column) stays.push({ ...part, parts: [] });
-      Object.assign(stays.at(-1), { end: part.end, after: part.after }).parts.push(part);
+    for (const [stop, start, duration, extraWait] of splitIntoRows(packedStays, 4)) {
+      const stay = this.createStay(stop, start, start + (duration ?? Infinity), extraWait);
+      if (stop === stays.at(-1)?.stop && this.animation.stops[stop].is_wait) stays.at(-1).end = stay.end;
+      else stays.push(stay);
     }
-    const person = { id, isWhole, ending: this.animation.endings[ending], end: end ?? Infinity, score, stays };
+    const person = { id, isWhole, ending: this.animation.endings[ending], end: end ?? Infinity, isBad, stays };
+    person.turns = splitIntoRows(turns, 2);
     // Customers who ask about their case keep their place in the wait, and appear at the enquiry too.
-    person.enquiries = splitIntoRows(enquiries, 3).map(([column, start, duration]) => {
-      const during = stays.findLast((stay) => stay.start <= start) ?? stays[0];
-      return { column, start, end: start + duration, during };
-    });
+    person.enquiries = splitIntoRows(enquiries, 3).map(([stop, start, duration]) => ({
+      ...this.createStay(stop, start, start + duration),
+      isEnquiry: true,
+    }));
     for (const stay of [...stays, ...person.enquiries]) stay.person = person;
     return person;
   }
 
-  // Return the largest number of faces that a column holds at once.
-  countPeak(column) {
-    const changes = this.staysByColumn[column].flatMap(({ start, end }) => [
+  // Return how a customer's journey feels so far. Everybody starts satisfied.
+  static getMood({ turns }, time) {
+    return turns.reduce((total, [at, sign]) => total + (at <= time ? sign : 0), 0) > 0 ? BAD_FACE : GOOD_FACE;
+  }
+
+  // Divide the stays between the desks and the pens, of which each stop has two: its floor and its line.
+  sortStays() {
+    this.others.push(...this.staff.seatCustomers(this.people));
+    const own = this.people.flatMap(({ stays, enquiries }) => [...stays, ...enquiries]);
+    const stays = [...own, ...this.others].filter(({ start, end }) => start < end).sort((a, b) => a.start - b.start);
+    this.seated = stays.filter(({ desk }) => desk);
+    this.waits = stays.filter(({ isWait }) => isWait);
+    this.pens = this.band.places.flatMap(({ floor, line }, stop) => {
+      const here = stays.filter((stay) => stay.stop === stop && !stay.desk);
+      const queued = here.filter(({ isQueued }) => isQueued).sort((a, b) => a.joins - b.joins);
+      const isCrowd = this.animation.stops[stop].is_wait;
+      // Without a line, those at a step can use its room too.
+      const box = { ...floor, h: floor.h + (this.staff.groups.some(({ stops }) => stops.includes(stop)) ? 0 : line.h) };
+      return [
+        { box, isCrowd, stays: here.filter(({ isQueued }) => !isQueued) },
+        { box: line, isCrowd: false, stays: queued },
+      ];
+    });
+  }
+
+  // Return the largest number of people that a pen holds at once.
+  countPeak(pen) {
+    const changes = this.pens[pen].stays.flatMap(({ start, end }) => [
       [start, 1],
       [end, -1],
     ]);
@@ -57,131 +81,99 @@ class Crowd {
     return peak;
   }
 
-  // Give everybody a row in each column. Newcomers join the shortest row and keep it, so a crowd only moves forwards.
-  takeSeats(pens) {
-    this.pens = pens;
-    this.rows = this.staysByColumn.flatMap((stays, column) => {
-      const { size, rows: count } = pens[column];
-      const [block, { lane }] = [this.band.blocks[column], this.band];
-      const centred = block.y + (block.height - count * size) / 2;
-      const top = Math.max(lane.y, Math.min(centred, lane.y + lane.height - count * size));
-      const rows = Array.from({ length: count }, (_, i) => ({ y: top + (i + 0.5) * size, stays: [], present: [] }));
-      const getOffset = ({ y }) => Math.abs(y - block.y - block.height / 2);
-      rows.sort((a, b) => getOffset(a) - getOffset(b));
-      const inside = rows.filter((row) => getOffset(row) < block.height / 2);
-      stays.forEach((stay, number) => {
-        for (const row of rows) row.present = row.present.filter(({ end }) => end > stay.start);
-        // Of equally short rows, those within the block take turns.
-        const preferred = inside[(number * 7) % inside.length] ?? rows[0];
-        const row = rows.reduce((best, each) => (each.present.length < best.present.length ? each : best), preferred);
-        stay.y = row.y;
-        row.present.push(stay);
-        row.stays.push(stay);
-      });
-      return rows.map(({ stays }) => stays);
-    });
+  // Give everybody in a crowd a row. Newcomers join the shortest and keep it, so that a crowd only moves forwards.
+  static formRows({ stays, peak, perRow }) {
+    const rows = Array.from({ length: Math.ceil(peak / perRow) }, () => ({ stays: [], present: [] }));
+    for (const stay of stays) {
+      for (const row of rows) row.present = row.present.filter(({ end }) => end > stay.start);
+      const row = rows.reduce((best, each) => (each.present.length < best.present.length ? each : best));
+      row.present.push(stay);
+      row.stays.push(stay);
+    }
+    return rows.map((row) => row.stays);
   }
 
-  // Return the x, y and size of a face. A wait fills from its exit.
-  getSeat({ column, isWait, y, desk }, rank) {
-    if (desk) return desk;
-    const [{ x, width }, { size, across }] = [this.band.blocks[column], this.pens[column]];
-    const front = isWait ? x + width : x + (width + Math.min(width, across * size)) / 2;
-    return [Math.max(x + Math.min(size, width) / 2, front - (rank + 0.5) * size), y, size];
+  // Return the x, y and size of a place. A crowd fills from its exit, and a line winds away from the desks.
+  static getSpot({ box, isCrowd, size, perRow, peak }, row, rank) {
+    const pitch = FIGURE_PITCH * size;
+    if (isCrowd) return [box.x + box.w - (rank + 0.5) * pitch, box.y + box.h - (row + 0.5) * size, size];
+    const [bend, along] = [Math.floor(rank / perRow), rank % perRow];
+    const left = box.x + (box.w - Math.min(peak, perRow) * pitch) / 2;
+    return [left + ((bend % 2 ? perRow - 1 - along : along) + 0.5) * pitch, box.y + (bend + 0.5) * size, size];
   }
 
-  classifyScore(score) {
-    const [fair, good] = this.animation.thresholds;
-    return score >= good ? GOOD_FACE : score >= fair ? FAIR_FACE : BAD_FACE;
-  }
-
-  // A step is felt when it ends. A wait sours gradually, from no wait at all to its recorded score.
-  getMood({ parts }, time) {
-    const stay = parts.findLast(({ start }) => start <= time) ?? parts[0];
-    if (time >= stay.end || stay.rating === null) return this.classifyScore(stay.after);
-    if (!stay.isWait) return this.classifyScore(stay.before);
-    const waited = clampShare((time - stay.start) / (Math.min(stay.end, this.animation.record_end) - stay.start));
-    return this.classifyScore(Math.min(stay.before, BEST_SCORE + waited * (stay.rating - BEST_SCORE)));
-  }
-
-  getFinalMood({ ending, score, stays }) {
-    return ending.kind === "gave_up" ? GAVE_UP_FACE : this.classifyScore(score ?? stays.at(-1).after);
-  }
-
-  // Return everybody who is in a wait or at a step, each with a `mood` and a `spot` (x, y and size). Customers with
-  // another need have no `person`. The `key` identifies a face from one frame to the next.
+  // Return everybody who is present, each with a `mood` and a `spot` (x, y and size). Customers with another need have
+  // no `person`. The `key` identifies a face from one frame to the next.
   listFaces(time) {
-    return this.rows.flatMap((row) =>
-      row
-        .filter(({ start, end }) => start <= time && time < end)
-        .map((stay, rank) => {
-          const { person, during } = stay;
-          const mood = person && this.getMood(during ?? stay, time);
-          return { key: during || !person ? stay : person, person, mood, spot: this.getSeat(stay, rank), opacity: 1 };
-        }),
+    const isPresent = ({ start, end }) => start <= time && time < end;
+    const describe = (stay, spot) => {
+      const { person, isEnquiry, joins } = stay;
+      const [key, mood] = [person && !isEnquiry ? person : stay, person ? Crowd.getMood(person, time) : NO_FACE];
+      return { key, person, mood, spot, size: spot[2], opacity: 1, isDelayed: time < joins };
+    };
+    const standing = this.pens.flatMap((pen) =>
+      pen.rows.flatMap((stays, row) =>
+        stays.filter(isPresent).map((stay, rank) => describe(stay, Crowd.getSpot(pen, row, rank))),
+      ),
     );
+    return [...this.seated.filter(isPresent).map((stay) => describe(stay, stay.desk.spot)), ...standing];
   }
 
-  // Return those who have left in the last `span`. They fade at the end of the band, or below it if they were lost.
+  // Return those who have left in the last `span`, on their way to the door. In a journey of days, those who are lost
+  // fade where they are, because they would pass through the crowds.
   listLeavers(time, span) {
-    const [{ lane, blocks }, { size }] = [this.band, this.pens.at(-1)];
+    const { stops, width } = this.animation;
+    const [y, size] = [this.band.top + 0.55 * this.band.height, this.usualSize];
     return this.people
       .filter(({ end }) => end <= time && time < end + span)
       .map((person) => {
-        const [isFinished, share] = [person.ending.kind === "finished", (time - person.end) / span];
-        const { x, y, width, height } = blocks.at(isFinished ? -1 : person.stays.at(-1).column);
-        const scatter = 0.2 + 0.6 * ((person.id * 0.618) % 1);
-        const below = [x + scatter * width, lane.y + lane.height];
-        const spot = isFinished ? [x + share * width, y + scatter * height] : below;
-        const opacity = clampShare(3 * (1 - share));
-        return { key: person, person, mood: this.getFinalMood(person), spot: [...spot, size], opacity };
+        const [share, last] = [(time - person.end) / span, person.stays.at(-1)];
+        const from = last.desk?.spot[0] ?? stops[last.stop].x + stops[last.stop].width / 2;
+        const walked = this.animation.is_long && person.ending.kind !== "finished" ? 0 : share;
+        const spot = [from + walked * (width + size - from), y, size];
+        const opacity = walked ? 1 - 0.6 * share : (1 - share) ** 2;
+        return { key: person, person, mood: Crowd.getMood(person, time), spot, size, opacity };
       });
   }
 
-  // Return the counts at a time.
+  // Return how many wait at each stop at a time, and the totals of those who have left.
   count(time) {
-    const columns = this.columns.map(() => ({ present: 0, enquiries: 0, gave_up: 0, lost: 0, finished: 0 }));
+    const waiting = this.animation.stops.map(() => 0);
+    for (const { stop, start, end } of this.waits) waiting[stop] += start <= time && time < end;
     const totals = { ended: 0, finished: 0, gave_up: 0, lost: 0, good: 0, bad: 0 };
-    for (const { stays, enquiries, ending, end, score } of this.people) {
-      if (time < stays[0].start) continue;
-      for (const { column, start } of enquiries) columns[column].enquiries += start >= 0 && start <= time;
-      if (time <= end) {
-        const stay = stays.find((each) => time < each.end);
-        if (stay?.start <= time) columns[stay.column].present++;
-        continue;
-      }
-      totals.ended++;
-      totals[ending.kind]++;
-      columns[stays.at(-1).column][ending.kind]++;
-      totals[score !== null && this.classifyScore(score) === BAD_FACE ? "bad" : "good"]++;
-    }
-    for (const { column, start, end } of this.others) columns[column].present += start <= time && time < end;
-    return { columns, totals };
+    for (const { ending, end, isBad } of this.people)
+      if (end < time) for (const key of ["ended", ending.kind, isBad ? "bad" : "good"]) totals[key]++;
+    return { waiting, totals };
   }
 }
 
-// Return a crowd for each option. Both have the same size of face in a column: the largest at which its peak fits.
+// Return a crowd for each option. All have the same desks, and in each pen the same size of figure: the largest at
+// which its peak fits.
 function createCrowds(animation) {
   const crowds = animation.bands.map((band) => new Crowd(animation, band));
-  const { lane, blocks } = animation.bands[0];
-  const countPeak = (column) => Math.max(...crowds.map((crowd) => crowd.countPeak(column)));
-  const fitPen = (column, largest) => {
-    const peak = countPeak(column);
-    for (let size = largest; ; size *= 0.96) {
-      const rows = Math.ceil(peak / Math.max(1, Math.floor(blocks[column].width / size)));
-      if (rows * size <= lane.height || size < FACE_SIZES.smallest)
-        return { size, across: Math.ceil(peak / rows), rows: Math.min(rows, Math.floor(lane.height / size)) };
-    }
-  };
-  // Faces are hardly larger anywhere than in the most crowded wait.
-  const sizes = animation.columns.flatMap(({ is_wait: isWait }, column) =>
-    isWait ? 1.2 * fitPen(column, FACE_SIZES.largest).size : [],
-  );
-  const size = Math.max(FACE_SIZES.legible, Math.min(FACE_SIZES.largest, lane.height / 4.01, ...sizes));
-  const pens = animation.columns.map((_, column) => fitPen(column, size));
+  const findMost = (measure) => Math.max(...crowds.map(measure));
+  const desks = crowds[0].staff.groups.map((_, group) => findMost(({ staff }) => staff.groups[group].servers.length));
   for (const crowd of crowds) {
-    crowd.takeSeats(pens);
-    crowd.staff.seatCustomers(crowd.people, size);
+    crowd.staff.layOutDesks(desks);
+    crowd.sortStays();
+  }
+  const fitPen = ({ box }, pen, largest) => {
+    const peak = findMost((crowd) => crowd.countPeak(pen));
+    const room = { left: 0, top: 0, w: PEN_UNITS * box.w, h: PEN_UNITS * box.h };
+    const { size, perRow } = layOutCrowd(room, peak, PEN_UNITS * largest);
+    return { peak, perRow, size: size / PEN_UNITS };
+  };
+  // Figures are hardly larger anywhere than in the densest crowd, so that crowds can be compared by their area.
+  const [{ pens }, largest] = [crowds[0], animation.figure_size];
+  const sizes = pens.flatMap((pen, number) => (pen.isCrowd ? 1.2 * fitPen(pen, number, largest).size : []));
+  const usualSize = Math.max(LEGIBLE_FIGURE, Math.min(largest, ...sizes));
+  const fits = pens.map((pen, number) => fitPen(pen, number, usualSize));
+  for (const crowd of crowds) {
+    crowd.usualSize = usualSize;
+    crowd.pens.forEach((pen, number) => {
+      Object.assign(pen, fits[number]);
+      pen.rows = pen.isCrowd ? Crowd.formRows(pen) : [pen.stays];
+    });
   }
   return crowds;
 }

@@ -1,12 +1,31 @@
-// The moving picture of a journey, for the animation's own page and for lessons. The picture and its geometry come
-// with the data. This script adds the faces, the running totals and the trail of one customer.
+// The moving picture of a journey, for the animation's own page and for lessons. The floors and their geometry come
+// with the data. This script adds the people, the running totals and the trail of one customer.
 
 const STILL_FRAME_MS = 1000;
-const [GLIDE_S, LEAVING_S] = [0.07, 1]; // on screen: the time constant of a move, and how long a leaver stays visible
-const CANVAS_MARGIN = 0.2; // in inches, for the faces at the edge of a band
+const [GLIDE_S, LEAVING_S] = [0.07, 0.9]; // on screen: the time constant of a move, and how long the way out takes
 const [HOUR_S, DAY_S] = [3600, 86400];
-const TOTALS = { finished: "", gave_up: "give up", good: "satisfied", bad: "dissatisfied" };
-const TOTAL_FACES = { gave_up: GAVE_UP_FACE, good: GOOD_FACE, bad: BAD_FACE };
+const TOTALS = { bad: "dissatisfied", good: "satisfied", gave_up: "give up", finished: "" };
+const TOTAL_FACES = { good: GOOD_FACE, bad: BAD_FACE };
+const WIDE_LABEL = 6.5; // the inches from which a column has room to explain an extra wait
+
+// Return the sprite of a customer who is `size` pixels tall. One without a mood has come for another need.
+function getFeelingSprite(mood, size) {
+  const colour = { [GOOD_FACE]: colours.waiting, [BAD_FACE]: colours.unhappy }[mood] ?? colours.off;
+  return getPersonSprite(colour, 0.45 * size, colours.card, { mood });
+}
+
+// Return the sprite of the clock that marks a customer who sits out an extra wait.
+const getExtraWaitSprite = (radius) =>
+  getSprite("extra-wait", radius, (ctx, r) => {
+    drawDisc(ctx, INK, 0, 0, r);
+    drawDisc(ctx, colours.followed, 0, 0, 0.84 * r);
+    const hands = [
+      [0, -0.5 * r],
+      [0, 0],
+      [0.38 * r, 0.22 * r],
+    ];
+    drawLine(ctx, hands, 0.18 * r, INK);
+  });
 
 function formatSpan(seconds) {
   const [text, unit] =
@@ -21,104 +40,138 @@ function appendBox(parent, className, box = {}, name = "div") {
   return node;
 }
 
+// The customers who have left, in one crowd: the dissatisfied fill it from the top, and the satisfied from the bottom.
+class Street {
+  // `capacity` is the most who leave under any option.
+  constructor(canvas, capacity) {
+    Object.assign(this, { canvas, capacity });
+  }
+
+  fit() {
+    const { width, height } = fitCanvas(this.canvas, this.canvas);
+    const [count, largest] = [this.capacity, height / 3];
+    this.crowd = width && height ? layOutCrowd({ left: 0, top: 0, w: width, h: height }, count, largest) : null;
+    this.last = this.crowd && this.crowd.perRow * Math.floor(height / this.crowd.size) - 1;
+    this.drawn = { good: 0, bad: 0 };
+  }
+
+  // While the totals grow, only the newcomers are painted.
+  draw(totals) {
+    if (!this.crowd) return;
+    if (totals.good < this.drawn.good || totals.bad < this.drawn.bad) this.fit();
+    for (const [key, mood] of Object.entries(TOTAL_FACES)) {
+      const sprite = getFeelingSprite(mood, this.crowd.size);
+      for (let rank = this.drawn[key]; rank < totals[key]; rank++) {
+        const [x, y] = this.crowd.getPosition(key === "bad" ? rank : this.last - rank);
+        drawSprite(this.canvas.getContext("2d"), sprite, x, y);
+      }
+      this.drawn[key] = totals[key];
+    }
+  }
+}
+
 class JourneyPlayer {
   time = 0;
   followed = null; // the number of the customer whose trail is shown
   #drawnAt = 0;
   #isScrolled = false;
   #faces = [];
-  #sprites = new Map();
+  #pictures = {};
   #formats = {};
 
   // `onFollow` is called when the viewer picks a customer.
   constructor(root, animation, onFollow) {
     Object.assign(this, { root, animation, onFollow });
     const { width, height, picture } = animation;
+    readColours();
+    this.crowds = createCrowds(animation);
     root.classList.add("player");
     root.replaceChildren();
     this.stage = appendBox(root, "stage", { width, height });
     this.scroller = appendBox(this.stage, "scroller");
     this.sheet = appendBox(this.scroller, "sheet");
     this.sheet.innerHTML = picture;
-    // The canvas is copied for every frame, so it covers only the bands.
-    const [first, last] = [animation.bands[0].lane, animation.bands.at(-1).lane];
-    this.area = { y: first.y - CANVAS_MARGIN, height: last.y + last.height - first.y + 2 * CANVAS_MARGIN };
-    this.canvas = appendBox(this.sheet, "", this.area, "canvas");
+    this.canvas = appendBox(this.sheet, "", {}, "canvas");
     Object.assign(this.canvas, { role: "img", ariaLabel: animation.headline });
-    this.heading = appendBox(this.stage, "totals-heading", { height: animation.bands[0].top });
-    this.heading.textContent = translate("Of those who have left");
-    this.panels = animation.bands.map((band) => this.buildPanel(band));
+    this.heading = appendBox(this.stage, "totals-heading");
+    this.heading.textContent = animation.totals_title;
+    this.panels = this.crowds.map((crowd) => this.buildPanel(crowd));
     this.buildResult();
     this.canvas.onclick = (event) => this.pick(event);
     this.canvas.onpointermove = (event) => (this.canvas.style.cursor = this.findFace(event) ? "pointer" : "");
-    const style = getComputedStyle(root);
-    this.staffColours = { ink: style.getPropertyValue("--desk"), grey: style.getPropertyValue("--soft") };
-    this.crowds = createCrowds(animation);
-    new ResizeObserver(() => this.fit()).observe(this.sheet);
+    const observer = new ResizeObserver(() => this.fit());
+    for (const node of [this.sheet, ...this.panels.map(({ street }) => street.canvas)]) observer.observe(node);
   }
 
   fit() {
     const { width } = fitCanvas(this.canvas, this.canvas);
-    this.pixelsPerInch = (devicePixelRatio * width) / this.animation.width;
-    this.#sprites.clear();
+    this.pixelsPerInch = width / this.animation.width;
+    for (const { street } of this.panels) street.fit();
     // A picture that scrolls starts at its main wait.
-    if (width && !this.#isScrolled)
-      this.scroller.scrollLeft = this.scroller.querySelector(".waiting")?.offsetLeft - this.scroller.clientWidth / 2;
+    const main = this.animation.stops[this.animation.main_wait?.stop];
+    if (main && !this.#isScrolled)
+      this.scroller.scrollLeft = (main.x + main.width / 2) * this.pixelsPerInch - this.scroller.clientWidth / 2;
     this.#isScrolled ||= width > 0;
     this.draw();
   }
 
-  // -- numbers -----------------------------------------------------------------------------------------------
+  // -- labels and numbers ------------------------------------------------------------------------------------
 
-  buildPanel(band) {
-    const { columns } = this.animation;
-    const exits = this.animation.exits.map(({ column, kind, x, label, title }) => {
-      const node = appendBox(this.sheet, `exit ${kind}`, { x, y: band.lane.y + band.lane.height });
-      Object.assign(node, { title }).dataset.label = label;
-      return { column, kind, node };
-    });
-    const focus = columns.find(({ is_focus: isFocus }) => isFocus);
-    const present = createElement("b");
-    if (focus) {
-      const x = Math.max(focus.x + focus.width / 2, band.title_width + 0.8);
-      appendBox(this.sheet, "waiting", { x, y: band.top }).append(present, translate("waiting now"));
+  buildPanel({ band, staff }) {
+    const kind = band === this.animation.bands[0] ? "baseline" : "changed";
+    appendBox(this.sheet, "floor-title", band.title_box).append(createElement("b", kind, band.title));
+    for (const { name, box } of staff.labels) {
+      const ems = measureText(this.canvas.getContext("2d"), `${name} `, 100, 400) / 100;
+      Object.assign(appendBox(this.sheet, "team", { ...box, ems }), { textContent: name, title: name });
     }
-    const side = appendBox(this.stage, "totals", { y: band.top, height: band.height });
+    const side = appendBox(this.stage, "totals", { y: band.top, h: band.height });
     Object.assign(side, { role: "group", ariaLabel: band.title });
     appendBox(side, "option").textContent = band.title;
-    const totals = Object.keys(TOTALS).map((key) => {
-      const { value, text, tone } = band.averages[key];
-      const row = appendBox(side, `total ${key}`, { average: value });
-      const [count, percent, bar] = [createElement("b"), createElement("strong"), createElement("i")];
-      const average = createElement("small", `average ${tone}`, formatMessage("average {value}", { value: text }));
-      row.append(
-        this.createIcon(key),
-        count,
-        createElement("span", "label", this.nameTotal(key)),
-        percent,
-        bar,
-        average,
-      );
-      return { key, count, percent, bar };
-    });
+    const ends = this.crowds.map((crowd) => crowd.count(this.animation.length).totals);
+    // If all who do not give up finish, one of the two totals says enough.
+    const keys = Object.keys(TOTALS).filter((key) => key !== "finished" || ends.some(({ lost }) => lost));
     return {
-      exits,
-      staffing: columns.map(({ x, width }) => appendBox(this.sheet, "staffing", { x: x + width / 2, y: band.lane.y })),
-      present,
-      totals,
+      captions: band.places.map((place, stop) => this.buildCaption(place, stop)),
+      totals: keys.map((key) => this.buildTotal(side, key, band.averages[key])),
+      street: new Street(appendBox(side, "street", {}, "canvas"), Math.max(...ends.map(({ ended }) => ended))),
       summary: appendBox(side, "summary"),
       trail: appendBox(this.sheet, "trail", {}, "ol"),
     };
   }
 
-  nameTotal = (key) => translate(TOTALS[key]) || this.animation.columns.at(-1).title.toLowerCase();
-  createIcon = (key) => (key in TOTAL_FACES ? this.createFace(TOTAL_FACES[key]) : createElement("span", "tick"));
+  // Each count stands under those whom it counts. That of the main wait is always shown, and any other if somebody
+  // waits. In a journey of days, queues of minutes are not counted.
+  buildCaption({ caption, extra_wait: extraWait }, stop) {
+    const { stops, main_wait: main, is_long: isLong } = this.animation;
+    const [box, count] = [appendBox(this.sheet, "caption", caption), createElement("b")];
+    box.classList.toggle("under-crowd", stops[stop].is_wait);
+    const node = appendBox(box, "waiting");
+    node.classList.toggle("main", stop === main?.stop);
+    node.append(count, formatMessage("{n} waiting", { n: "" }));
+    if (extraWait) {
+      const text = caption.w < WIDE_LABEL ? "Extra wait: {time}" : "Extra wait of {time}, even if staff are free";
+      const clock = this.createPicture("clock", () => getExtraWaitSprite(32));
+      const time = formatSpan(extraWait).replace(" ", "\u00a0");
+      appendBox(box, "extra-wait").append(clock, formatMessage(text, { time }));
+    }
+    return { node, count, least: stop === main?.stop ? 0 : isLong && !stops[stop].is_wait ? Infinity : 1 };
+  }
+
+  buildTotal(side, key, { text, tone }) {
+    const count = createElement("b");
+    const average = createElement("small", `average ${tone}`, formatMessage("average {value}", { value: text }));
+    appendBox(side, `total ${key}`).append(count, createElement("span", "label", this.nameTotal(key)), average);
+    return { key, count };
+  }
+
+  nameTotal = (key) => translate(TOTALS[key]) || this.animation.end_title.toLowerCase();
+  createIcon = (key) => (key in TOTAL_FACES ? this.createFace(TOTAL_FACES[key]) : createElement("span", `sign ${key}`));
 
   // The averages of the whole run, which cover the picture when the playback has ended.
   buildResult() {
     const card = appendBox(this.root, "result");
     card.append(createElement("p", "", translate("The result for 100 customers, averaged over all simulations")));
-    const wait = this.animation.columns.find(({ is_focus: isFocus }) => isFocus);
+    const wait = this.animation.main_wait;
     for (const { title, averages } of this.animation.bands) {
       const row = appendBox(card, "row");
       row.append(createElement("h3", "", title));
@@ -132,28 +185,13 @@ class JourneyPlayer {
     }
   }
 
-  showCounts({ exits, present, totals }, counts) {
-    const focus = this.animation.columns.findIndex(({ is_focus: isFocus }) => isFocus);
-    setText(present, formatNumber(counts.columns[focus]?.present ?? 0));
-    for (const { column, kind, node } of exits) {
-      const count = counts.columns[column][kind];
-      setText(node, count ? formatNumber(count) : "");
-    }
-    for (const { key, count, percent, bar } of totals) {
-      const share = counts.totals[key] / counts.totals.ended;
-      setText(count, formatNumber(counts.totals[key]));
-      setText(percent, share >= 0 ? `${Math.round(100 * share)}%` : "");
-      bar.style.setProperty("--share", (share || 0).toFixed(2));
-    }
-  }
-
-  showStaffing({ staffing }, servers) {
-    staffing.forEach((node, column) => {
-      const here = servers.filter((server) => server.column === column);
-      const busy = here.filter(({ service }) => service).length;
-      setText(node, here.length ? formatMessage("{busy} of {n} busy", { busy, n: here.length }) : "");
-      node.title = [...new Set(here.map(({ group }) => group.name))].join(" + ");
+  showCounts({ captions, totals, street }, counts) {
+    captions.forEach(({ node, count, least }, stop) => {
+      setText(count, formatNumber(counts.waiting[stop]));
+      node.classList.toggle("nobody", counts.waiting[stop] < least);
     });
+    for (const { key, count } of totals) setText(count, formatNumber(counts.totals[key]));
+    street.draw(counts.totals);
   }
 
   // Return the time on the clock, and its date.
@@ -172,36 +210,16 @@ class JourneyPlayer {
     return [formatMessage("Day {n}", { n: Math.ceil(this.time / DAY_S) || 1 }), date];
   }
 
-  // -- faces -------------------------------------------------------------------------------------------------
+  // -- people ------------------------------------------------------------------------------------------------
 
-  createFace(mood) {
-    const face = createElement("span", "face");
-    const paths = this.animation.faces[mood].map(
-      (path) =>
-        `<path ${Object.entries(path)
-          .map(([name, value]) => `${name}="${value}"`)
-          .join(" ")}/>`,
-    );
-    face.innerHTML = `<svg viewBox="-15 -15 30 30" stroke-linecap="round" aria-hidden="true">${paths.join("")}</svg>`;
-    return face;
+  // Return a sprite as an element of the page.
+  createPicture(key, getPicture) {
+    const picture = createElement("span", "face");
+    picture.style.backgroundImage = this.#pictures[key] ??= `url(${getPicture().toDataURL()})`;
+    return picture;
   }
 
-  // Each face is painted once per size, and then copied to whole pixels.
-  getFaceSprite(mood, side) {
-    const key = 4 * side + mood;
-    if (!this.#sprites.has(key)) {
-      const sprite = Object.assign(createElement("canvas"), { width: side, height: side });
-      const ctx = Object.assign(sprite.getContext("2d"), { lineCap: "round", lineJoin: "round" });
-      ctx.setTransform(side / 28, 0, 0, side / 28, side / 2, side / 2);
-      for (const { d, fill, stroke, "stroke-width": width } of this.animation.faces[mood]) {
-        Object.assign(ctx, { fillStyle: fill, strokeStyle: stroke, lineWidth: width });
-        if (fill !== "none") ctx.fill(new Path2D(d));
-        if (stroke !== "none") ctx.stroke(new Path2D(d));
-      }
-      this.#sprites.set(key, sprite);
-    }
-    return this.#sprites.get(key);
-  }
+  createFace = (mood) => this.createPicture(mood, () => getFeelingSprite(mood, 64));
 
   // Move to a time. With reduced motion, a playback is a series of still pictures.
   show(time, isPlaying = false) {
@@ -227,49 +245,33 @@ class JourneyPlayer {
 
   draw(seconds = 0) {
     this.panels.forEach((panel, i) => this.showCounts(panel, this.crowds[i].count(this.time)));
-    this.panels.forEach((panel, i) => this.showStaffing(panel, this.crowds[i].staff.listPresent(this.time)));
     this.#faces = this.placeFaces(seconds);
     if (!this.pixelsPerInch) return;
     const [ctx, scale] = [this.canvas.getContext("2d"), this.pixelsPerInch];
-    ctx.resetTransform();
-    ctx.clearRect(0, 0, this.canvas.width, this.canvas.height);
-    ctx.setTransform(scale, 0, 0, scale, 0, -this.area.y * scale);
-    ctx.globalAlpha = this.followed === null ? 1 : 0.1;
-    for (const { staff } of this.crowds) staff.draw(ctx, this.time, this.staffColours);
-    ctx.resetTransform();
-    for (const { person, mood, spot, opacity } of this.#faces) {
-      const [x, y, side] = [spot[0] * scale, (spot[1] - this.area.y) * scale, Math.ceil(spot[2] * scale)];
-      ctx.globalAlpha = this.followed === null ? opacity : 0.1 * opacity;
-      if (!person) {
-        ctx.fillStyle = this.staffColours.grey;
-        ctx.beginPath();
-        ctx.arc(x, y, 0.28 * side, 0, 7);
-        ctx.fill();
-        continue;
-      }
-      if (person.id === this.followed) {
-        Object.assign(ctx, {
-          globalAlpha: opacity,
-          fillStyle: getComputedStyle(this.root).getPropertyValue("--followed"),
-        });
-        ctx.beginPath();
-        ctx.arc(x, y, 0.5 * side + 0.07 * scale, 0, 7);
-        ctx.fill();
-      }
-      ctx.drawImage(this.getFaceSprite(mood, side), Math.round(x - side / 2), Math.round(y - side / 2));
+    const emphasis = this.followed === null ? 1 : 0.12;
+    ctx.clearRect(0, 0, this.animation.width * scale, this.animation.height * scale);
+    for (const { staff } of this.crowds) staff.draw(ctx, this.time, scale, emphasis);
+    const sprites = new Map(); // a crowd has few kinds of figure, and a number finds one faster than a name
+    for (const { person, mood, spot, size, opacity, isDelayed } of this.#faces) {
+      const [x, y, side] = spot.map((inches) => inches * scale);
+      const [isFollowed, key] = [person?.id === this.followed, size + 10 * mood];
+      if (!sprites.has(key)) sprites.set(key, getFeelingSprite(mood, size * scale));
+      ctx.globalAlpha = isFollowed ? opacity : emphasis * opacity;
+      if (isFollowed) drawDisc(ctx, colours.followed, x, y, 0.6 * side + 0.04 * scale);
+      drawSprite(ctx, sprites.get(key), x, y, (sprites.get(key).w * spot[2]) / size);
+      if (isDelayed) drawSprite(ctx, getExtraWaitSprite(0.2 * size * scale), x + 0.24 * side, y + 0.28 * side);
     }
   }
 
   // Return the faces of the last frame, each with its position in the window.
   locateFaces() {
-    const { left, top, width } = this.canvas.getBoundingClientRect();
-    const scale = width / this.animation.width;
+    const [{ left, top }, scale] = [this.canvas.getBoundingClientRect(), this.pixelsPerInch];
     const own = this.#faces.filter(({ person }) => person);
     return own.map(({ person: { id }, mood, spot: [x, y, size] }) => ({
       id,
       mood,
       x: left + x * scale,
-      y: top + (y - this.area.y) * scale,
+      y: top + y * scale,
       reach: Math.max(0.25, size) * scale,
     }));
   }
@@ -294,58 +296,54 @@ class JourneyPlayer {
   follow(id) {
     this.followed = id;
     this.root.classList.toggle("following", id !== null);
-    setText(
-      this.heading,
-      id === null ? translate("Of those who have left") : formatMessage("Customer {n}", { n: id + 1 }),
-    );
+    setText(this.heading, id === null ? this.animation.totals_title : formatMessage("Customer {n}", { n: id + 1 }));
     this.panels.forEach(({ trail, summary }, i) => {
       const [crowd, person] = [this.crowds[i], this.crowds[i].people.find((each) => each.id === id)];
       trail.replaceChildren();
       summary.replaceChildren(
-        ...(person ? this.summarise(crowd, person) : [translate("Does not come in this period.")]),
+        ...(person ? this.summarise(person) : [translate("Does not come in this period.")]),
       );
       if (person) this.drawTrail(trail, crowd, person);
     });
     this.draw();
   }
 
+  // Show how long a customer spends in each queue and at each step, and how they feel afterwards.
   drawTrail(trail, crowd, person) {
-    const [{ columns }, { stays, enquiries, ending }] = [this.animation, person];
-    const getMiddle = (column) => columns[column].x + columns[column].width / 2;
-    const used = [...new Set([...stays, ...enquiries].map(({ column }) => column))];
-    const [left, right] = [Math.min(...used), Math.max(...used)].map(getMiddle);
-    const y = crowd.band.lane.y + crowd.band.lane.height / 2;
-    for (const [key, inches] of Object.entries({ x: left, width: right - left, y }))
-      trail.style.setProperty(`--${key}`, inches);
-    for (const column of used) {
-      const here = stays.filter((stay) => stay.column === column);
-      const times = here.length || enquiries.filter((each) => each.column === column).length;
-      const seconds = here.reduce((total, { start, end }) => total + end - start, 0);
-      const item = appendBox(trail, columns[column].is_wait ? "wait" : "", { x: getMiddle(column) - left }, "li");
-      const givesUp = ending?.kind === "gave_up" && column === stays.at(-1).column;
-      const parts = [
-        (times > 1 || !here.length) && `${times}×`,
-        seconds > 0 && seconds < Infinity && formatSpan(seconds),
-      ];
-      item.append(
-        createElement("span", "name", `${columns[column].title}: `),
-        this.createFace(givesUp ? GAVE_UP_FACE : crowd.classifyScore((here.at(-1) ?? stays.at(-1)).after)),
+    const { stops } = this.animation;
+    const isFelt = (stay) => !stay.isQueued || stay.start < stay.end || stay === person.stays.at(-1);
+    const all = [...person.stays, ...person.enquiries].filter(isFelt);
+    const locate = ({ stop, isQueued }) => {
+      const hasLine = all.some((each) => each.stop === stop && each.isQueued);
+      return stops[stop].x + stops[stop].width * (isQueued ? 0.25 : hasLine ? 0.7 : 0.5);
+    };
+    const xs = [...new Set(all.map(locate))];
+    const left = Math.min(...xs);
+    const box = { x: left, w: Math.max(...xs) - left, y: crowd.band.top + 0.65 * crowd.band.height };
+    for (const [key, inches] of Object.entries(box)) trail.style.setProperty(`--${key}`, inches);
+    for (const x of xs) {
+      const here = all.filter((stay) => locate(stay) === x);
+      const { stop, isWait, end } = here.at(-1);
+      const seconds = here.reduce((total, each) => total + each.end - each.start, 0);
+      const parts = [here.length > 1 && `${here.length}×`, seconds > 0 && formatSpan(seconds)];
+      appendBox(trail, isWait ? "wait" : "", { x: x - left }, "li").append(
+        createElement("span", "name", `${stops[stop].title}: `),
+        this.createFace(Crowd.getMood(person, end)),
         createElement("b", "", seconds < Infinity ? parts.filter(Boolean).join(" ") : "…"),
       );
     }
   }
 
-  summarise(crowd, person) {
-    const { ending, end, score, stays, isWhole } = person;
+  summarise(person) {
+    const { ending, end, isBad, stays, isWhole } = person;
     if (!ending) return [translate("Still on the way when the simulation ends.")];
-    const feeling = crowd.classifyScore(score) === BAD_FACE ? "Leaves dissatisfied." : "Leaves satisfied.";
     const lines = [
       isWhole
         ? formatMessage("after {time}", { time: formatSpan(end - stays[0].start) })
         : translate("Began before the simulation."),
-      score === null ? "" : translate(feeling),
+      isBad === null ? "" : translate(isBad ? "Leaves dissatisfied." : "Leaves satisfied."),
     ];
-    const face = this.createFace(crowd.getFinalMood(person));
+    const face = this.createFace(Crowd.getMood(person, end));
     return [face, createElement("b", "", ending.title), ...lines.map((line) => createElement("span", "", line))];
   }
 }

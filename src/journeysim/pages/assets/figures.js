@@ -5,6 +5,7 @@ const INK = "#18222c";
 const PILES = ["gave_up", "unhappy", "fine", "told_bad"];
 const [GAVE_UP, UNHAPPY, FINE, TOLD_BAD] = [0, 1, 2, 3];
 const PILE_LABELS = ["gave up", "dissatisfied", "satisfied", "heard a bad story"];
+const FIGURE_PITCH = 0.86; // the distance between neighbours in a crowd, relative to their size
 const colours = {};
 const spriteCache = new Map();
 
@@ -105,16 +106,17 @@ function drawCount(ctx, count, text, x, y, font, colour) {
   drawText(ctx, text, x, y + 1.05 * font, font, { colour, base: "alphabetic" });
 }
 
-// Return the largest figure size at which `count` people fit in a box, and a function that gives each position.
+// Return the largest figure size at which `count` people fit in a box, how many fill a row, and a function that gives
+// each position.
 function layOutCrowd({ left, top, w, h }, count, maxSize) {
   let size = Math.min(maxSize, h);
-  while (size > 1 && Math.floor(w / (0.86 * size)) * Math.floor(h / size) < count) size *= 0.98;
-  const perRow = Math.max(1, Math.floor(w / (0.86 * size)));
+  while (size > 1 && Math.floor(w / (FIGURE_PITCH * size)) * Math.floor(h / size) < count) size *= 0.98;
+  const perRow = Math.max(1, Math.floor(w / (FIGURE_PITCH * size)));
   const getPosition = (number) => [
-    left + ((number % perRow) + 0.5) * 0.86 * size,
+    left + ((number % perRow) + 0.5) * FIGURE_PITCH * size,
     top + (Math.floor(number / perRow) + 0.5) * size,
   ];
-  return { size, getPosition };
+  return { size, perRow, getPosition };
 }
 
 // Draw a large number with its baseline at `y` and its label to the right. Both shrink if they exceed `width`.

@@ -1,5 +1,5 @@
 // Drawing of staff and customers, scaled to any box. Attentive staff show their faces, indifferent staff hide them, and
-// waiting customers have no face. A member of staff is in one of these states:
+// customers have a face only if given a mood. A member of staff is in one of these states:
 //   attentive     looks at the customer; a greeter waves
 //   indifferent   hides behind papers; a greeter only points the way
 //   missing       a black shutter; for a greeter, a confused customer at the door
@@ -99,9 +99,10 @@ const VIGNETTES = {
 
 // Return the sprite of a customer. `impatience` (0 to 1) is the share of patience used up, which fills the figure like
 // a thermometer. `number` is printed on the chest, and the `edge` colour separates neighbouring figures.
-function getPersonSprite(colour, radius, edge = colours.card, { impatience = 0, number = "" } = {}) {
+// A `mood` of 1 or -1 adds a smile or a frown.
+function getPersonSprite(colour, radius, edge = colours.card, { impatience = 0, number = "", mood = 0 } = {}) {
   const level = Math.round(20 * Math.min(1, impatience)) / 20;
-  return getSprite(`person ${colour} ${edge} ${level} ${number}`, radius, (ctx, r) => {
+  return getSprite(`person ${colour} ${edge} ${level} ${number} ${mood}`, radius, (ctx, r) => {
     ctx.beginPath();
     ctx.arc(0, -0.56 * r, 0.47 * r, 0, 7);
     ctx.moveTo(-0.82 * r, 1.05 * r);
@@ -118,6 +119,11 @@ function getPersonSprite(colour, radius, edge = colours.card, { impatience = 0, 
     ctx.clip();
     drawBox(ctx, colours.gave_up, -r, (1.05 - 2.1 * level) * r, 2 * r, 2.1 * level * r);
     ctx.restore();
+    if (mood) {
+      drawDisc(ctx, edge, 0, -0.38 * r, 0.76 * r);
+      drawDisc(ctx, colour, 0, -0.38 * r, 0.7 * r);
+      drawFeatures(ctx, 0, -0.58 * r, 0.74 * r, mood, mood < 0 ? "#fff" : INK);
+    }
     if (!number) return;
     drawText(ctx, number, 0, 0.54 * r, 0.92 * r, { colour: "#fff", align: "center", weight: 900, edge: INK });
   });
@@ -150,6 +156,13 @@ function drawFace(ctx, x, y, r, mood, colour = colours.skin, ink = INK) {
   ctx.quadraticCurveTo(x, y - 0.55 * r, x - r, y);
   ctx.fillStyle = colours.hair;
   ctx.fill();
+  drawFeatures(ctx, x, y, r, mood, ink);
+}
+
+// ---- parts of the figures
+
+// Draw the eyes and mouth of a face.
+function drawFeatures(ctx, x, y, r, mood, ink) {
   for (const side of [-1, 1]) drawDisc(ctx, ink, x + 0.38 * side * r, y + 0.08 * r, 0.14 * r);
   const corners = y + (0.55 - 0.11 * mood) * r;
   ctx.beginPath();
@@ -158,8 +171,6 @@ function drawFace(ctx, x, y, r, mood, colour = colours.skin, ink = INK) {
   Object.assign(ctx, { lineCap: "round", lineWidth: 0.18 * r, strokeStyle: ink });
   ctx.stroke();
 }
-
-// ---- parts of the figures
 
 function drawShoulders(ctx, x, y, r) {
   ctx.beginPath();
