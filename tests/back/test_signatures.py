@@ -26,6 +26,10 @@ EXCEPTIONS = {
     "experience.VisitScores",
     "report.drawing.slide.Band",
     "report.drawing.slide.Column",
+    "report.drawing.slide.lay_out_band",
+    "report.drawing.slide.lay_out_columns",
+    "report.drawing.slide.lay_out_headings",
+    "report.drawing.slide.shade_waits",
 }
 """Internal records whose fields have changed, and internal names whose job no longer exists."""
 

@@ -2,29 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 
 from journeysim.report.drawing.shapes import (
-    TONE_INKS,
     Align,
-    Box,
     Font,
-    Shape,
     TextBlock,
     TextRole,
     measure_text,
     measure_widest_line,
-    outline_box,
     place_text,
     wrap_to_width,
 )
 from journeysim.utils.tones import Tone
 
 MIN_FONT_SIZE = 8
-GAP = 0.07
-"""The least distance between two labels, in inches."""
 
 
 def measure_longest_word(text: str, font: Font) -> float:
@@ -71,27 +64,6 @@ class Room:
         return place_text(lines, font, x, y, align=Align.CENTRE, ink=ink)
 
 
-def share_room(columns: Sequence[Box], needs: Sequence[float], left: float, right: float) -> list[Room]:
-    """Let the labels of some columns borrow the space between them, in proportion to their ``needs``."""
-    borders = []
-    for (one, need), (other, other_need) in pairwise(zip(columns, needs, strict=True)):
-        share = min(max(need / ((need + other_need) or 1.0), 0.3), 0.7)
-        borders.append(one.middle + share * (other.middle - one.middle))
-    edges = pairwise([left - GAP / 2, *borders, right + GAP / 2]) if columns else ()
-    return [
-        Room(box.middle, max(low + GAP / 2, box.x - 0.6), min(high - GAP / 2, box.right + 0.6))
-        for box, (low, high) in zip(columns, edges, strict=True)
-    ]
-
-
 def mark_change(text: str, tone: Tone | None) -> str:
     """Put the mark for better or worse before the text of a clear change."""
     return f"{tone.mark}\N{NO-BREAK SPACE}{text}" if tone else text
-
-
-def highlight(block: TextBlock, tone: Tone | None) -> Iterator[Shape]:
-    """Yield a text, on a tinted background if it is a clear change."""
-    if tone:
-        box = replace(block.box, x=block.box.x - 0.03, width=block.box.width + 0.06)
-        yield outline_box(box, tone.tint, tone.colour, radius=0.06)
-    yield replace(block, ink=TONE_INKS[tone]) if tone else block
