@@ -138,11 +138,12 @@ def draw_animations() -> None:
             page.goto(animate(result, language=language).save(ROOT / "build" / "animation.html").as_uri())
             page.keyboard.press("Space")
             length, seconds = page.evaluate("(a => [a.length, a.seconds])(journeysim.player.animation)")
-            height = page.locator("nav").evaluate("nav => nav.offsetTop")  # a film has no controls
+            # A film has no controls, and its key takes their place.
+            page.add_style_tag(content="nav, #note { display: none } body { height: 675px }")
             frames = []
             for number in range(FRAMES):
                 page.evaluate("t => journeysim.seek(t, true)", length * (0.5 + number * FRAME_S / seconds))
-                frames.append(page.screenshot(clip={"x": 0, "y": 0, "width": 1280, "height": height}))
+                frames.append(page.screenshot(clip=page.locator("body").bounding_box()))
             path = PICTURES / f"journey{suffix}.gif"
             first, *others = reduce_colours(frames)
             first.save(path, save_all=True, append_images=others, duration=1000 * FRAME_S, loop=0)
@@ -343,7 +344,7 @@ GROUPS: dict[str, Callable[[], None]] = {
     "blueprint": draw_city_branch,
     "journey": draw_persona_maps,
     "chain": draw_chains,
-    "queue-times": partial(draw_example, "queue-times", "sweep", "queue-times"),
+    "tellers": partial(draw_example, "how-many-tellers", "sweep", "how-many-tellers"),
     "by-wait": partial(draw_example, "advisers-help", "by_wait", "by-wait"),
     "town": draw_towns,
     "sketches": draw_sketches,
