@@ -29,7 +29,7 @@ def test_readme_opens_with_the_parts_and_commands_and_pictures_its_example(name)
     assert [word for word in ("YAML", "SimPy", "make run", "make test") if word not in first_screen] == []
     assert re.search(r"\(docs/pictures/town(\.zh)?\.gif\)", first_screen)
     assert "RUN" not in text
-    assert re.findall(r"!\[.+?\]\(docs/pictures/([\w-]+)", text) == ["town", "chain", "queue-times"]
+    assert re.findall(r"!\[.+?\]\(docs/pictures/([\w-]+)", text) == ["town", "chain", "how-many-tellers"]
 
 
 @pytest.mark.parametrize("name", ["docs/how-to/animate.md", "docs/zh/overview.md"])
