@@ -362,6 +362,11 @@ def test_click_shows_the_same_customer_under_both_options(show, files, counter):
     assert page.locator(".trail li").count() == 0
     page.keyboard.press("c")
     assert "Counter" in page.get_by_role("status").inner_text()
+    page.keyboard.press("Escape")
+    page.keyboard.press("End")
+    wait_for_frames(page)
+    page.evaluate("journeysim.player.follow(0); journeysim.seek(0)")  # before the hidden street is measured
+    assert read_totals(page, "good") == [0, 0]
 
 
 @pytest.mark.parametrize("size", [(1280, 720), (1024, 768), (390, 800)])

@@ -42,6 +42,8 @@ function appendBox(parent, className, box = {}, name = "div") {
 
 // The customers who have left, in one crowd: the dissatisfied fill it from the top, and the satisfied from the bottom.
 class Street {
+  drawn = { good: 0, bad: 0 };
+
   // `capacity` is the most who leave under any option.
   constructor(canvas, capacity) {
     Object.assign(this, { canvas, capacity });
@@ -57,8 +59,8 @@ class Street {
 
   // While the totals grow, only the newcomers are painted.
   draw(totals) {
-    if (!this.crowd) return;
     if (totals.good < this.drawn.good || totals.bad < this.drawn.bad) this.fit();
+    if (!this.crowd) return; // it is hidden, as while a customer is followed
     for (const [key, mood] of Object.entries(TOTAL_FACES)) {
       const sprite = getFeelingSprite(mood, this.crowd.size);
       for (let rank = this.drawn[key]; rank < totals[key]; rank++) {
