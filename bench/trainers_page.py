@@ -82,8 +82,8 @@ def compute_frame_times(events: Sequence[Mapping[str, Any]]) -> list[float]:
     starts = sorted(event["ts"] for event in frames)
     work = [0.0] * (len(starts) + 1)
     for event in events:
-        # A task that was still running when the trace ended has no duration.
-        if event["name"] == _TASK and event["tid"] == frames[0]["tid"] and "dur" in event:
+        # A task that was still running when the trace ended has no duration, and a brief one no CPU time.
+        if event["name"] == _TASK and event["tid"] == frames[0]["tid"] and {"dur", "tdur"} <= event.keys():
             work[bisect(starts, event["ts"] + event["dur"])] += event["tdur"] / 1000
     # The trace covers the first and last frames only in part.
     return work[1:-1]

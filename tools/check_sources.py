@@ -99,7 +99,7 @@ def group_scripts(source: Path) -> dict[str, set[Path]]:
     """Return, for each folder of scripts and for the journey's player, all the scripts that it may use."""
     shared = {*source.glob("pages/assets/*.js")}
     player = {path for path in source.glob("animation/page/*.js") if path.name != "animation.js"}
-    groups = {"player": player | {source / "pages/assets/common.js"}, "teach": shared | player}
+    groups = {"player": shared | player, "teach": shared | player}
     for path in source.rglob("*.js"):
         groups.setdefault(path.relative_to(source).parts[0], shared.copy()).add(path)
     return groups

@@ -4,7 +4,7 @@
 const STILL_FRAME_MS = 1000;
 const [GLIDE_S, LEAVING_S] = [0.07, 0.9]; // on screen: the time constant of a move, and how long the way out takes
 const [HOUR_S, DAY_S] = [3600, 86400];
-const TOTALS = { bad: "dissatisfied", good: "satisfied", gave_up: "give up", finished: "" };
+const TOTALS = { bad: "dissatisfied", good: "satisfied", gave_up: "drop out", finished: "" };
 const TOTAL_FACES = { good: GOOD_FACE, bad: BAD_FACE };
 const WIDE_LABEL = 6.5; // the inches from which a column has room to explain an extra wait
 
@@ -130,7 +130,7 @@ class JourneyPlayer {
     Object.assign(side, { role: "group", ariaLabel: band.title });
     appendBox(side, "option").textContent = band.title;
     const ends = this.crowds.map((crowd) => crowd.count(this.animation.length).totals);
-    // If all who do not give up finish, one of the two totals says enough.
+    // If all who do not drop out finish, one of the two totals says enough.
     const keys = Object.keys(TOTALS).filter((key) => key !== "finished" || ends.some(({ lost }) => lost));
     return {
       captions: band.places.map((place, stop) => this.buildCaption(place, stop)),
