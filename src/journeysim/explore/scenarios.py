@@ -139,9 +139,9 @@ class Baseline:
 
     def build_contest(self, alternatives: Sequence[str]) -> Scenario:
         """Return a scenario with the baseline, some of its `own_options`, and then the what-if."""
-        # A space keeps an option apart from the two names that the page gives.
+        # A number keeps an option apart from the two names that the page gives.
         others = {
-            name + " " * (name in (DEFAULT_OPTION_NAME, WHAT_IF)): self.with_option(name).entry
+            name + " (2)" * (name in (DEFAULT_OPTION_NAME, WHAT_IF)): self.with_option(name).entry
             for name in alternatives
         }
         options = {DEFAULT_OPTION_NAME: {}, **others} | self._build_options({})

@@ -11,6 +11,7 @@ import journeysim
 from journeysim.answer.estimates.comparison import BAD_STORIES, CUSTOMERS, GOOD_STORIES, NPV, RETENTION
 from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.verdict import describe_price
+from journeysim.explore.scenarios import load_baseline
 from journeysim.report.figures.chain_content import build_chain_content
 from journeysim.report.figures.sweep_content import build_sweep_content
 from journeysim.report.town.story import read_town
@@ -105,3 +106,10 @@ def test_without_an_npv_the_price_is_the_cost(entry, price):
     options = f"  Today: {{}}\n  Plan: {{set: {{staff.tellers.time_factor: 0.9}}, {entry}}}\n"
     ranking = rank_rows(make_run(options, {"Plan": {"wait_mean_min": (-0.1, 0.01)}}))
     assert describe_price(ranking, ranking.result).text == price
+
+
+def test_an_option_may_have_a_name_that_the_page_uses():
+    options = {"Now": {}, "Today": {"staff.tellers.count": 3}, "What if": {"staff.tellers.count": 4}}
+    baseline = load_baseline(SCENARIO | {"options": options}, None, None).with_option("Today")
+    contest = baseline.build_contest(baseline.list_alternatives())
+    assert [each.journey.staff["tellers"].count for each in contest.options] == [2, 4, 3]
