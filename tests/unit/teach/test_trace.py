@@ -33,6 +33,22 @@ def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
     }
 
 
+def test_trace_gives_the_extra_wait_that_free_staff_cannot_shorten() -> None:
+    def serve(extra_wait: object, after: str) -> dict[str, object]:
+        queue = {"extra_wait": extra_wait}
+        return {"served_by": "tellers", "service_time": "1 min", "queue": queue, "next": after}
+
+    touchpoints = {
+        "first": serve({"once_per_visit": "3 min"}, "second"),
+        "second": serve({"every_time": "1 min", "once_per_visit": "5 min"}, "third"),
+        "third": serve({"once_per_visit": "5 min"}, "leave"),
+    }
+    branch = {"journey": "Idle", "arrivals": "9 per day", "staff": {"tellers": 9}, "touchpoints": touchpoints}
+    steps = unpacked(pack_days([day_of(load_journey(branch))]))["steps"]
+    assert steps["extra"][:3].tolist() == [180, 180, 0]
+    assert np.array_equal(steps["extra"], steps["wait"])
+
+
 @pytest.mark.slow
 def test_trace_matches_the_simulated_day() -> None:
     day = day_of(make_journey(EVERYTHING))

@@ -179,6 +179,6 @@ def test_headline_panels_and_right_guess_show_the_same_difference(
     assert page.inner_text("#message") == f"A year like this: {headline}"
     left, right = (" ".join(each["text"] for each in panel) for panel in read_drawn_texts(page))
     assert left.endswith("11,580 customers in total")
-    assert right.endswith(right_panel)
+    assert right.removesuffix(" one figure = 20 customers").endswith(right_panel)
     assert footnote in page.inner_text("#aside")
     assert page.said == []

@@ -11,6 +11,19 @@ const findVisitsServedBy = (day, group) => day.visits.filter(({ steps }) => step
 // Return the index of the first staff group that serves a queue.
 const findServingGroup = (map, queue) => map.groups.findIndex(({ serves }) => serves.includes(queue));
 
+// Return whether a customer is still sitting out a step's extra wait, during which no employee can call them.
+const isInExtraWait = ({ joined, extra }, time) => extra > 0 && time < joined + extra / 60;
+
+// Mark a customer who sits out an extra wait with the animation's clock.
+const drawExtraWaitMark = (ctx, [x, y, radius]) =>
+  drawSprite(ctx, getExtraWaitSprite(0.55 * radius), x + 0.45 * radius, y + 0.55 * radius);
+
+// Return a footnote that explains that clock, if any customer of these days has an extra wait.
+function describeExtraWait(days) {
+  const hasExtraWait = days.some(({ visits }) => visits.some(({ steps }) => steps.some(({ extra }) => extra)));
+  return hasExtraWait ? translate("A clock marks an extra wait, even if staff are free") : "";
+}
+
 // Return the staff group indices, sorted by their customers' total wait, longest first.
 function sortGroupsByWait(map, days) {
   const waited = map.groups.map(() => 0);

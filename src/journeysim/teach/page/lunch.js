@@ -82,8 +82,8 @@ function getRoomCustomers(plan, day) {
     .toSorted(([one], [other]) => one - other)
     .map(([visit, patience], place) => {
       const inLine = visits[visit].steps.filter(({ queue }) => lines.has(queue));
-      const { joined, started, server } = inLine.find((step) => !step.server) ?? inLine[0];
-      return { number: numbers[place], joined, started, patience: patience || Infinity, gaveUp: !server };
+      const { joined, started, server, extra } = inLine.find((step) => !step.server) ?? inLine[0];
+      return { number: numbers[place], joined, started, extra, patience: patience || Infinity, gaveUp: !server };
     });
 }
 
@@ -269,6 +269,7 @@ const PLANNING_SCREEN = {
 const PLAYBACK_SCREEN = {
   isWide: true,
   headline: () => (isPlaybackOver() ? describeWinner() : translate("If your number turns red, go to the door!")),
+  footnote: () => (isPlaybackOver() ? "" : describeExtraWait(days.flat())),
   begin: (isNew) => preparePlayback(getCurrentTurn(), isNew),
   keys: LUNCH_KEYS,
   isMoving: () => !isPlaybackOver(),

@@ -223,6 +223,7 @@ function drawMovingCustomers(ctx, side, spots, elapsed, door) {
     const impatience = isOut ? 0 : (state.time - customer.joined) / customer.patience;
     const [colour, edge] = isOut ? [colours.gave_up, colours.street] : [colours.waiting, colours.card];
     drawSprite(ctx, getPersonSprite(colour, to[2], edge, { impatience, number }), at[0], at[1]);
+    if (!isOut && isInExtraWait(customer, state.time)) drawExtraWaitMark(ctx, [at[0], at[1] - 1.1 * at[2], at[2]]);
     spots.set(number, at);
   }
   side.spots = spots;
@@ -271,7 +272,8 @@ function drawYearCosts({ ctx, width, height }) {
     rows.push({ plan: parsePlan(findYearWinner()), name: translate("Best plan"), won: 0 });
   const table = Math.min(14.5 * font, 0.42 * width);
   const [from, until, h] = [table + Math.min(7 * font, 0.24 * width), width - 0.4 * font, height / rows.length];
-  const heights = rows.map(({ won: gain }) => layOutFigures(gain, from, until).h || 0);
+  const largest = Math.max(...rows.map(({ won }) => Math.abs(won) || 0));
+  const figures = layOutFigures([largest], from, until, h - 1.6 * font);
   ctx.clearRect(0, 0, width, height);
   rows.forEach(({ plan, name, won: gain }, i) => {
     const top = i * h;
@@ -280,6 +282,7 @@ function drawYearCosts({ ctx, width, height }) {
     drawPlan(ctx, plan, { x: 0.2 * font, y: top + 1.4 * font, width: table, height: h - 1.7 * font });
     const style = { colour: getGainColour(gain), align: "right", weight: 800, room: from - table - font };
     drawText(ctx, Number.isNaN(gain) ? "?" : formatGain(gain), from - 0.6 * font, middle, 2.4 * font, style);
-    drawGainFigures(ctx, gain, from, until, middle - heights[i] / 2);
+    const rowsOfFigures = Math.ceil(countFigures(gain) / figures.perRow);
+    drawGainFigures(ctx, gain, figures, middle - rowsOfFigures * 1.1 * figures.size);
   });
 }

@@ -96,21 +96,30 @@ class Scene {
 
   // Assign each customer in the branch a position at a window or in its queue.
   placeInside(places, { served, inLine }, time) {
-    const { columns, radius, line, followedVisit, door } = this;
-    const addPlace = (visit, x, y) => {
+    const { panel, font, columns, radius, line, followedVisit, door } = this;
+    const addPlace = (visit, x, y, hasClock = false) => {
       const size = (visit === followedVisit ? 1.3 : 1) * radius;
-      places.set(visit.number, { visit, to: [x, y, size], colour: colours.waiting });
+      places.set(visit.number, { visit, to: [x, y, size], colour: colours.waiting, hasClock });
     };
     for (const { visit, at } of served) {
       const desk = columns.find(({ group }) => group === at.group)?.windows[at.server - 1];
       if (desk) addPlace(visit, desk.x + desk.w / 2, desk.y + desk.h + 0.5 * radius);
     }
     const isCalledFirst = ({ visit }) => map.first_served[visit.kind];
-    inLine.sort((a, b) => isCalledFirst(b) - isCalledFirst(a) || a.step.joined - b.step.joined);
+    const isDelayed = ({ step }) => isInExtraWait(step, time);
+    inLine.sort(
+      (a, b) => isDelayed(a) - isDelayed(b) || isCalledFirst(b) - isCalledFirst(a) || a.step.joined - b.step.joined,
+    );
     for (const column of columns) {
       const waiting = inLine.filter(({ step }) => findServingGroup(map, step.queue) === column.group);
-      const pitch = Math.min(1.9 * radius, (column.w - 2.4 * radius) / Math.max(1, waiting.length - 1));
-      waiting.forEach(({ visit }, i) => addPlace(visit, column.left + 1.2 * radius + i * pitch, line));
+      // Those who sit out an extra wait stand last, and its label follows them.
+      const label = waiting.some(isDelayed) ? translate("Extra wait") : "";
+      const room = Math.min(0.5 * column.w, measureText(panel.ctx, label, font));
+      const length = column.w - 2.4 * radius - (label ? room + radius : 0);
+      const pitch = Math.min(1.9 * radius, Math.max(0, length) / Math.max(1, waiting.length - 1));
+      const getX = (i) => column.left + 1.2 * radius + i * pitch;
+      waiting.forEach((each, i) => addPlace(each.visit, getX(i), line, isDelayed(each)));
+      if (label) drawText(panel.ctx, label, getX(waiting.length - 1) + 1.6 * radius, line, font, { room });
     }
     // If the current touchpoint is not drawn (a machine, for example), place the followed customer by the door.
     if (followedVisit?.came <= time && time < followedVisit.left && !places.has(followedVisit.number))
@@ -134,7 +143,7 @@ class Scene {
     for (const key of spots.keys()) if (!places.has(key)) spots.delete(key);
     // Draw the followed customer, or the people whom that customer told, last so that they are on top.
     const inOrder = [...places].sort(([, a], [, b]) => (a.visit === followedVisit) - (b.visit === followedVisit));
-    for (const [key, { visit, to, colour, isOut }] of inOrder) {
+    for (const [key, { visit, to, colour, isOut, hasClock }] of inOrder) {
       // A new figure appears directly in the queue or, if it belongs outside, walks out of the door.
       const from = spots.get(key) ?? spots.get(visit.number) ?? (isFirst || !isOut ? to : [door, line, radius]);
       const part = elapsed ? 1 - Math.exp(-elapsed / (isOut ? WALK_MS : STEP_MS)) : 1;
@@ -144,6 +153,7 @@ class Scene {
       const edge = isFollowed ? (isOut ? colour : colours.ink) : isOut && !map.is_phone ? colours.street : colours.card;
       const sprite = getCustomerSprite(map, isFollowed ? colours.followed : colour, to[2], edge, isOut);
       drawSprite(this.panel.ctx, sprite, spot[0], spot[1], (sprite.w * spot[2]) / to[2]);
+      if (hasClock) drawExtraWaitMark(this.panel.ctx, spot);
     }
   }
 

@@ -63,6 +63,7 @@ const SCREENS = {
   },
   watch: {
     headline: () => lesson.ask,
+    footnote: () => describeExtraWait(days),
     begin: (isNew) => isNew && Object.assign(state, { time: lesson.show.from_min, known: lesson.show.from_min }),
     isMoving: () => true,
     advance: (seconds) => {

@@ -1,5 +1,5 @@
-// The one-year projection and the final summary of all lessons. In all these pictures, a figure has the same size and
-// represents the same number of customers: red for customers lost, and blue with a plus sign for customers gained.
+// The one-year projection and the final summary of all lessons. In all these pictures, a figure represents the same
+// number of customers: red for customers lost, and blue with a plus sign for customers gained.
 
 const YEAR_SECONDS = 6;
 const MAX_FIGURES = 100; // per side
@@ -22,27 +22,29 @@ function getCustomersPerFigure() {
   return steps.find((each) => each * 1000 >= bank && each * MAX_FIGURES >= Math.max(...ends));
 }
 
-// Lay out the figures for customers gained or lost in rows between `left` and `right`.
-function layOutFigures(gain, left, right) {
-  const size = FIGURE_RADIUS_REM * parseFloat(getComputedStyle(document.documentElement).fontSize);
-  const perRow = Math.floor((right - left) / (1.75 * size));
-  const count = Math.round(Math.abs(gain) / getCustomersPerFigure());
-  return { size, perRow, count, h: Math.ceil(count / perRow) * 2.2 * size };
+// Lay out the figures for several gains or losses, one below the other, between `left` and `right`. Each takes at least
+// one row, and the figures shrink if that is necessary to fit them all into `height`.
+function layOutFigures(gains, left, right, height) {
+  const countPerRow = (size) => Math.max(1, Math.floor((right - left) / (1.75 * size)));
+  const measure = (size) => gains.map((gain) => (Math.ceil(countFigures(gain) / countPerRow(size)) || 1) * 2.2 * size);
+  let size = FIGURE_RADIUS_REM * parseFloat(getComputedStyle(document.documentElement).fontSize);
+  while (size > 1 && sum(measure(size)) > height) size *= 0.98;
+  return { left, size, perRow: countPerRow(size), heights: measure(size) };
 }
 
-// Draw the customers gained or lost.
-function drawGainFigures(ctx, gain, left, right, top) {
-  const { size, perRow, count } = layOutFigures(gain, left, right);
+// Draw the customers gained or lost, in a layout from `layOutFigures`.
+function drawGainFigures(ctx, gain, { left, size, perRow }, top) {
   const sprite =
     gain < 0
       ? getPersonSprite(colours.gave_up, size)
       : getPersonSprite(colours.fine, size, colours.card, { number: "+" });
-  for (let i = 0; i < count; i++) {
+  for (let i = 0; i < countFigures(gain); i++) {
     const [column, row] = [i % perRow, Math.floor(i / perRow)];
     drawSprite(ctx, sprite, left + (column + 0.5) * 1.75 * size, top + (row + 0.5) * 2.2 * size);
   }
 }
 
+const countFigures = (gain) => Math.round(Math.abs(gain) / getCustomersPerFigure());
 const formatGain = (gain) => (gain > 0 ? "+" : "") + formatNumber(Math.abs(gain));
 const getGainLabel = (gain) => translate(gain > 0 ? "more customers" : "fewer customers");
 const getGainPile = (gain) => (gain > 0 ? "fine" : "gave_up");
@@ -97,6 +99,7 @@ function drawYear(panels, lesson, month) {
   const at = Math.max(1, Math.floor(month)) - 1;
   const isOver = month === customers.length;
   const gain = isOver ? finalGain : gains[at];
+  const [largest] = [finalGain, ...gains].toSorted((a, b) => Math.abs(b) - Math.abs(a));
   panels.forEach(({ ctx, width, height }, side) => {
     const font = getMinFontSize();
     const wall = Math.max(0.25 * height, Math.min(0.46 * height, height - 4.4 * font));
@@ -106,15 +109,17 @@ function drawYear(panels, lesson, month) {
     drawBox(ctx, colours.street, 0, wall, width, height);
     drawBox(ctx, colours.desk, 0, wall, width, 0.2 * font);
     const drawLabel = (number, label, colour) => drawNumber(ctx, number, label, wall + 2.5 * font, font, colour, width);
-    if (!side) {
-      const style = { colour: colours.soft, weight: 500, room: width - font };
-      if (month) drawText(ctx, formatFigureLegend(), 0.5 * font, wall + 3.7 * font, font, style);
+    if (!side)
       return drawLabel(formatNumber(month ? customers[at] : before), translate("customers in total"), colours.ink);
-    }
     if (!month) return drawLabel("?", "", colours.ink);
     if (isOver && !gain) return drawLabel("≈", translate("no clear difference"), colours.ink);
     drawLabel(formatGain(gain), getGainLabel(gain), getGainColour(gain));
-    drawGainFigures(ctx, gain, 0.4 * font, width - 0.4 * font, wall + 3 * font);
+    const room = width - measureText(ctx, formatGain(largest), 2.5 * font, 800) - 1.4 * font;
+    const style = { colour: colours.soft, weight: 500, align: "right", room };
+    drawText(ctx, formatFigureLegend(), width - 0.5 * font, wall + 0.85 * font, font, style);
+    const top = wall + 2.9 * font;
+    const figures = layOutFigures([largest], 0.4 * font, width - 0.4 * font, height - top - 0.2 * font);
+    drawGainFigures(ctx, gain, figures, top);
   });
 }
 
@@ -153,12 +158,14 @@ function drawSummary([{ ctx, width, height }], rows) {
   const font = getMinFontSize();
   const gap = 0.2 * font;
   const [from, until] = [11.6 * font, width - 0.4 * font];
-  const heights = rows.map(({ won: gain }) => layOutFigures(gain, from, until).h);
+  const gains = rows.map(({ won }) => won);
+  const figures = layOutFigures(gains, from, until, height - rows.length * gap);
+  const { heights } = figures;
   ctx.clearRect(0, 0, width, height);
   const free = Math.min(3.4 * font, (height - sum(heights)) / rows.length);
   let top = 0;
   rows.forEach(({ of: lessonData, won: gain }, i) => {
-    const h = Math.max(heights[i], Math.min(3.4 * font, heights[i] + free));
+    const h = Math.max(heights[i] + gap, Math.min(3.4 * font, heights[i] + free));
     drawBox(ctx, i === rows.length - 1 ? colours.card : colours.street, 0, top, width, h - gap);
     drawLessonIcon(ctx, lessonData, { x: gap, y: top + gap, w: 4.2 * font, h: h - 3 * gap });
     drawText(ctx, formatGain(gain), from - 0.5 * font, top + (h - gap) / 2, Math.min(2 * font, 0.8 * h), {
@@ -167,7 +174,7 @@ function drawSummary([{ ctx, width, height }], rows) {
       align: "right",
       weight: 800,
     });
-    drawGainFigures(ctx, gain, from, until, top + (h - gap - heights[i]) / 2);
+    drawGainFigures(ctx, gain, figures, top + (h - gap - heights[i]) / 2);
     top += h;
   });
 }
