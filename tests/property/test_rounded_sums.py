@@ -9,7 +9,7 @@ from journeysim.answer.estimates.rounded_sums import round_sum
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.metric_columns import CUSTOMERS_END
 from journeysim.answer.tables.summaries import build_options_table
-from journeysim.report.drawing.slide.wording import describe_money
+from journeysim.report.drawing.money import describe_money
 
 PLAN = "  Today: {}\n  Plan: {set: {staff.tellers.time_factor: 0.8}}\n"
 

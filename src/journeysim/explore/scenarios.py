@@ -194,11 +194,11 @@ class Baseline:
     def _drop_option_labels(self, labels: Mapping[str, Any]) -> dict[str, Any]:
         """Return display labels without those of the given scenario's options, which a copy does not have."""
         known = collect_scenario_texts(self.original or self.scenario)
-        kept, labels = collect_scenario_texts(self.scenario), copy.deepcopy({**labels})
-        for sections, section in product(labels.values(), known):
+        kept, remaining = collect_scenario_texts(self.scenario), copy.deepcopy({**labels})
+        for sections, section in product(remaining.values(), known):
             for name in known[section].keys() - kept[section].keys():
                 sections.get(section, {}).pop(name, None)
-        return labels
+        return remaining
 
     def with_model(self, model: object) -> Baseline:
         """Return a copy of the baseline that uses another word-of-mouth model.

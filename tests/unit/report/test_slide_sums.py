@@ -159,3 +159,14 @@ def test_the_flag_of_a_steep_first_fall_leaves_its_dot_in_view(minutes):
     label = next(n for n, each in enumerate(shapes) if "Worst point:" in "".join(getattr(each, "lines", "")))
     (left, top), (right, bottom) = np.min(shapes[label - 1].points, 0), np.max(shapes[label - 1].points, 0)
     assert not any(left < x < right and top < y < bottom for x, y in shapes[label - 2].points)
+
+
+def test_a_compared_blueprint_gives_the_cost_in_its_heading():
+    bank = make_card().patched({"currency": "EUR"})
+    options = {"Today": {}, "Dear": {"set": {"arrivals.volume_factor": 0.9}, "cost_per_year": 70_000}}
+    done = run(bank, options=options, days=5, replications=2, jobs=1)
+    today, dear = done.scenario.options
+    assert (
+        "costs 70,000 EUR more a year"
+        in build_drawing_content(dear.journey, done, option="Dear", before=today).caption
+    )

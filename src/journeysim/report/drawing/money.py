@@ -1,0 +1,42 @@
+"""What a compared option costs and earns, which both drawings give in their heading."""
+
+from __future__ import annotations
+
+from journeysim.answer.estimates.gain_sources import round_npv
+from journeysim.answer.run_result import Run
+from journeysim.answer.short.answer import rank_rows
+from journeysim.answer.short.clauses import format_sum
+from journeysim.answer.short.money_rows import format_npv_range
+from journeysim.answer.wording.figures import format_range_heading
+from journeysim.language import _
+
+
+def describe_money(run: Run, as_is: str, to_be: str) -> str:
+    """State what to-be costs against as-is and, with a market, its NPV with the range."""
+    ranking = rank_rows(run)
+    card = ranking.card
+    before, after = (next(each for each in card.options if each.name == name) for name in (as_is, to_be))
+    others = [(sign, each) for sign, each in ((1, after), (-1, before)) if each is not card.baseline]
+    running = sum(sign * ranking.accounts[each.name].running_cost for sign, each in others)
+    once = sum(sign * card.compute_one_off_cost(each) for sign, each in others)
+    clauses = []
+    if running:
+        text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
+        clauses.append(text.format(amount=format_sum(ranking, running), period=_("a year")))
+    if once:
+        text = _("costs {amount} once") if once > 0 else _("saves {amount} once")
+        clauses.append(text.format(amount=format_sum(ranking, once)))
+    if any(ranking.accounts[each.name].is_cost_missing for _sign, each in others):
+        clauses.append(_("some costs not entered") if clauses else _("cost not entered"))
+    clauses = clauses or [_("costs the same")]
+    if card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others):
+        npv = round_npv(card, after, before).total
+        text = _("3-year NPV {amount}").format(amount=format_sum(ranking, npv.mean, is_signed=True))
+        if npv.low != npv.high:
+            heading = format_range_heading(after.replications)
+            if not run.scenario.draws_worlds:
+                heading = _("{range}, chance only").format(range=heading)
+            spread = _("{}: {}").format(heading, format_npv_range(npv))
+            text = _("{name} ({detail})").format(name=text, detail=spread)
+        clauses.append(text)
+    return " · ".join(clauses)
