@@ -80,7 +80,8 @@ def test_a_phone_stacks_the_towns_and_shows_the_narrow_chain(taught, opened):
     go_to(page, "chain")
     wait_for_frames(page)
     chain = page.locator("#narrow-chain").bounding_box()
-    assert page.locator("#chain").is_hidden() and 290 < chain["width"] < 390 < chain["height"]
+    assert page.locator("#chain").is_hidden()
+    assert 290 < chain["width"] < 390 < chain["height"]
 
 
 def test_the_year_doubts_a_gain_that_the_answer_doubts():
