@@ -44,7 +44,7 @@ _ANCHORS = {Align.LEFT: "start", Align.CENTRE: "middle", Align.RIGHT: "end"}
 
 
 class _Areas(NamedTuple):
-    """The parts of one column of a floor, from the top. A wait between contacts has only the last three."""
+    """The parts of one column of a floor, from the top. A wait between contacts has no desks or line."""
 
     names: Box  # of the staff groups
     desks: Box
@@ -86,18 +86,23 @@ def lay_out_scene(
     bottom = _HEIGHT * (min(width, _MAX_WIDTH) + _TOTALS_WIDTH) / (_WIDTH + _TOTALS_WIDTH)
     height, bands = (bottom - first) / len(content.bands), []
     floor_height = height - _TITLE_HEIGHT - _GAP
-    desk = min(_DESK_SHARE * floor_height, _DESK_SHAPE * min(box.width for box in boxes))
+    captions = [
+        _measure_caption(box, has_extra_wait=any(each[index] for each in extra_waits))
+        for index, box in enumerate(boxes)
+    ]
+    # The desks make room for a taller caption, so that the line before them does not shrink instead.
+    room = floor_height - 2 * (max(captions) - _CAPTION_HEIGHT)
+    desk = min(_DESK_SHARE * room, _DESK_SHAPE * min(box.width for box in boxes))
     for number, colour in enumerate((BASELINE_COLOUR, OPTION_COLOUR)[: len(content.bands)]):
         top = first + number * height
         columns = [replace(box, y=top + _TITLE_HEIGHT, height=floor_height) for box in boxes]
         places = []
         for index, (stop, column) in enumerate(zip(content.stops, columns, strict=True)):
-            areas = _divide_column(
-                stop, column, desk, has_extra_wait=any(each[index] for each in extra_waits)
-            )
+            areas = _divide_column(stop, column, desk, captions[index])
             shapes += _furnish_column(stop, column, None if index in staffed else areas.desks)
             place = {key: _describe_box(box) for key, box in areas._asdict().items()}
-            places.append(place | {"extra_wait": 60 * extra_waits[number][index]})
+            work = _describe_back_office(stop, number)
+            places.append(place | {"extra_wait": 60 * extra_waits[number][index], "back_office": work})
         shapes.append(Outline(((0, columns[0].y), (width, columns[0].y)), stroke=colour, width=2))
         title = _describe_box(Box(0, top, width, _TITLE_HEIGHT))
         bands.append({"top": top, "height": height - _GAP, "title_box": title, "places": places})
@@ -144,12 +149,21 @@ def _lay_out_columns(stops: Sequence[Stop]) -> list[Box]:
     ]
 
 
-def _divide_column(stop: Stop, column: Box, desk: float, *, has_extra_wait: bool) -> _Areas:
-    caption = _CAPTION_HEIGHT * (1.8 if has_extra_wait and column.width < _WIDE_CAPTION else 1)
+def _describe_back_office(stop: Stop, option: int) -> str:
+    work = _("; ").join(stop.main.describe_work(option))
+    return work and _("{subject}: {text}").format(subject=_("Back office"), text=work)
+
+
+def _measure_caption(column: Box, *, has_extra_wait: bool) -> float:
+    return _CAPTION_HEIGHT * (1.8 if has_extra_wait and column.width < _WIDE_CAPTION else 1)
+
+
+def _divide_column(stop: Stop, column: Box, desk: float, caption: float) -> _Areas:
     heights = [_NAME_HEIGHT, desk, 0.92 * _FIGURE_SHARE * desk]
     heights.append(column.height - sum(heights) - caption)
     if stop.main.column.is_wait:
-        heights = [_GAP, 0.0, column.height - _GAP - caption, 0.0]
+        names = _NAME_HEIGHT if stop.main.column.work else _GAP
+        heights = [names, 0.0, column.height - names - caption, 0.0]
     rooms = zip(accumulate(heights, initial=column.y), [*heights, caption], strict=True)
     return _Areas(*(Box(column.x + _GAP, y, column.width - 2 * _GAP, height) for y, height in rooms))
 

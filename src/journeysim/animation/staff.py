@@ -62,6 +62,7 @@ def iter_staff(
     ``roster`` holds the start, end and headcount of each period. ``services`` holds the start, end, stop and
     customer's number of each service, where the last two are None if the picture does not show them, and the
     time at which the customer leaves the desk. In a journey of days, one desk stands for the whole group.
+    A group's desks are empty under an option in which it serves none of the picture's steps.
     """
     branch = get_drawn_branch(scenario, tally.sample.option)
     journey = branch.on(sample.first_day) if branch else tally.sample.option.journey
@@ -82,6 +83,9 @@ def iter_staff(
             for name, each in zip(journey.staff, plan.rosters, strict=True)
         }
     served = sorted(_count_services(content, tally))
+    points = (journey.touchpoints[name] for name in journey.touchpoints.keys() & _locate_steps(content))
+    present = journey.groups_serving(line for point in points for line in journey.lines_of(point))
+    services = services.filter(pl.col("staff_group").is_in(present))
     for name, stops in desks.items():
         helped = [
             content.stops[n].main.column.name for n, group in served if group == name and n not in stops
@@ -91,7 +95,7 @@ def iter_staff(
             "name": label.format(group=format_heading(name), steps=join_with_commas(helped)),
             "is_machine": name in journey.staff and journey.staff[name].kind == "machine",
             "stops": stops,
-            "roster": rosters.get(name, []),
+            "roster": rosters[name] if name in present else [],
             "services": services.filter(staff_group=name)
             .select("start", "end", "stop", "number", "leaves")
             .rows(),

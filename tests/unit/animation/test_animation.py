@@ -221,6 +221,33 @@ def test_playback_starts_at_the_rush_and_ends_on_the_result(show, files, counter
     assert page.locator(".result b.bad:visible").all_inner_texts() == bad
 
 
+def test_a_playback_shows_how_the_rush_builds_up(show, files):
+    still, playing = show(files["counter"]), show(files["counter"], reduced_motion="no-preference")
+    playing.keyboard.press("End")
+    start = playing.evaluate(f"() => (document.querySelector('#play').click(), {TIME})")
+    count = "(time) => journeysim.player.crowds[0].count(time).waiting[0]"
+    assert start < (rush := still.evaluate(TIME))
+    assert still.evaluate(count, start) <= still.evaluate(count, rush) / 4
+
+
+def test_the_staff_whom_an_option_brings_in_appear_only_under_it(show, tmp_path):
+    points = {
+        "Counter": {"served_by": "tellers", "service_time": "4 min", "next": "Check"},
+        "Check": {"served_by": "checkers", "service_time": "1 min", "lane": "back"},
+        "Advice": {"served_by": "advisers", "service_time": "5 min"},
+    }
+    needs = {"cash": {"share": "80%", "start": "Counter"}, "advice": {"share": "20%", "start": "Advice"}}
+    staff = {"tellers": 1, "advisers": 1, "checkers": 1}
+    more = {"staff.advisers.serves": ["Advice", "Counter"], "staff.checkers.count": 2}
+    journey = COUNTER | {"staff": staff, "needs": needs, "touchpoints": points}
+    run = journeysim.run(journey, options={"Today": {}, "More": more}, days=1, replications=4, jobs=1)
+    page = show(journeysim.animate(run, need="cash").save(tmp_path / "a.html").as_uri())
+    states = "journeysim.player.crowds.map(({ staff }) => staff.listDesks(1800).map(({ state }) => state))"
+    assert page.evaluate(states) == [["attentive", "off"], ["attentive", "attentive"]]
+    offices = [each for each in page.locator(".team").all_inner_texts() if "office" in each]
+    assert offices == ["Back office: 1 staff", "Back office: 2 staff"]
+
+
 def overlap(one, other):
     """Return whether two boxes share more than a pixel in both directions."""
     return all(min(one[n] + one[n + 2], other[n] + other[n + 2]) - max(one[n], other[n]) > 1 for n in (0, 1))

@@ -2,6 +2,7 @@
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4];
 const [TRACK_POINTS, RUSH_POINTS] = [160, 12];
+const CALM_SHARE = 0.25; // of the crowd in the rush
 const RESULT_S = 5; // how long a playback rests on the journey's result before it goes on to the town
 const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
 
@@ -13,7 +14,7 @@ const townPlayer = town && new TownPlayer($("#town"), town);
 // `rested` counts the seconds on the result, and `seen` is the share of the town's film, or null outside the town.
 const state = { isPlaying: false, lastFrame: null, featured: -1, rested: 0, seen: null };
 const isInTown = () => state.seen !== null;
-const rush = drawTrack();
+const opening = drawTrack();
 
 function seek(time, isPlayback = false) {
   player.show(Math.max(0, Math.min(animation.length, time)), isPlayback);
@@ -93,7 +94,7 @@ function setPlaying(shouldPlay) {
   const isResting = state.rested > 0 && state.rested < RESULT_S && town;
   if (isStill) seekTown(1);
   else if (isInTown()) seekTown(isPlaying && state.seen === 1 ? 0 : state.seen);
-  else seek(isPlaying && player.time === animation.length && !isResting ? rush : player.time);
+  else seek(isPlaying && player.time === animation.length && !isResting ? opening : player.time);
   cancelAnimationFrame(state.frame);
   Object.assign(state, { isPlaying, lastFrame: null, frame: requestAnimationFrame(renderFrame) });
   setText($("#play"), isPlaying ? `❚❚ ${translate("Pause")}` : `▶ ${translate("Play")}`);
@@ -145,7 +146,7 @@ function handleKey(event) {
   action();
 }
 
-// Draw the crowd at the wait in focus along the time slider, and return the time at which its rush begins.
+// Draw the crowd at the wait in focus along the time slider, and return the time at which the page opens.
 function drawTrack() {
   const stop = animation.main_wait?.stop;
   const times = Array.from({ length: TRACK_POINTS + 1 }, (_, i) => (animation.length * i) / TRACK_POINTS);
@@ -158,7 +159,10 @@ function drawTrack() {
   const weights = crowds
     .slice(0, animation.is_long ? TRACK_POINTS / 2 : -1)
     .map((count, i) => count * crowds.slice(i, i + RUSH_POINTS).reduce((total, each) => total + each));
-  return times[weights.findIndex((weight) => weight >= 0.9 * Math.max(...weights))];
+  const rush = weights.findIndex((weight) => weight >= 0.9 * Math.max(...weights));
+  // A still shows the rush itself, and the playback of a day shows how it builds up.
+  if (animation.is_long || reducedMotionQuery.matches) return times[rush];
+  return times[crowds.slice(0, rush).findLastIndex((count) => count <= CALM_SHARE * crowds[rush])] ?? 0;
 }
 
 // Explain only what the picture contains.
@@ -197,7 +201,7 @@ function startPage() {
   addEventListener("keydown", handleKey);
   // After a click, Space plays and pauses instead of pressing the same button again.
   addEventListener("click", ({ detail, target }) => detail && target.matches("button") && target.blur());
-  seek(rush);
+  seek(opening);
   setPlaying(!reducedMotionQuery.matches);
 }
 

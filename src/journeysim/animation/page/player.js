@@ -122,9 +122,11 @@ class JourneyPlayer {
   buildPanel({ band, staff }) {
     const kind = band === this.animation.bands[0] ? "baseline" : "changed";
     appendBox(this.sheet, "floor-title", band.title_box).append(createElement("b", kind, band.title));
-    for (const { name, box } of staff.labels) {
+    const offices = band.places.map((place) => ({ name: place.back_office, box: place.names }));
+    for (const { name, box } of [...staff.labels, ...offices.filter(({ name }) => name)]) {
       const ems = measureText(this.canvas.getContext("2d"), `${name} `, 100, 400) / 100;
-      Object.assign(appendBox(this.sheet, "team", { ...box, ems }), { textContent: name, title: name });
+      const label = Object.assign(createElement("span", "", name), { title: name });
+      appendBox(this.sheet, "team", { ...box, ems }).append(label);
     }
     const side = appendBox(this.stage, "totals", { y: band.top, h: band.height });
     Object.assign(side, { role: "group", ariaLabel: band.title });

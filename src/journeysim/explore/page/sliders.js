@@ -50,13 +50,16 @@ class SliderTile {
     input.style.setProperty("--today", slider.values.indexOf(slider.today) / Math.max(1, input.max));
     const hiddenChanges = choices.filter((each) => each !== slider && isMoved(each)).length;
     const today = isMoved(slider) && slider.today ? formatSliderValue(slider, slider.today) : "";
+    const isAdded = state.option && slider.kind === "extra_wait" && value > 0; // an option's name may give the total
     const hidden = SHARED_TILES[slider.kind]?.[hiddenChanges > 1 ? "several" : "one"];
     setText(this.value, input.ariaValueText);
     setText(
       this.note,
       hiddenChanges
         ? formatMessage(hidden, { n: hiddenChanges })
-        : today && formatMessage("today {value}", { value: slider.kind === "delay" ? slider.today : today }),
+        : isAdded
+          ? translate("more than today")
+          : today && formatMessage("today {value}", { value: slider.kind === "delay" ? slider.today : today }),
     );
     this.note.className = hiddenChanges ? "others" : "";
     this.node.classList.toggle("moved", isMoved(slider));

@@ -116,11 +116,7 @@ def _find_stated_queue(stop: Stop, *, has_own_stretch: bool) -> Cell | None:
 
 
 def _show_work(stop: Stop) -> Iterator[_Entry]:
-    """Yield the staff and times of the work behind a column, with its name if the heading lacks it."""
-    for name, detail in stop.main.cells[-1].work:
-        is_named = name != stop.main.column.title and detail
-        if text := _("{subject}: {text}").format(subject=name, text=detail) if is_named else detail:
-            yield text, TextRole.FAINT, False
+    return ((text, TextRole.FAINT, False) for text in stop.main.describe_work())
 
 
 def _show_use(stop: Stop) -> _Entry:

@@ -25,6 +25,13 @@ class Stretch:
     falls: tuple[float, ...]  # the net share of all customers that becomes dissatisfied here
     levels: tuple[float, ...]  # the share that is satisfied afterwards
 
+    def describe_work(self, option: int = -1) -> Iterator[str]:
+        """Yield the staff and times of the work behind the column, with its name if the heading lacks it."""
+        for name, detail in self.cells[option].work:
+            is_named = name != self.column.title and detail
+            if text := _("{subject}: {text}").format(subject=name, text=detail) if is_named else detail:
+                yield text
+
 
 @dataclass(frozen=True)
 class Stop:
