@@ -223,8 +223,15 @@ def test_playback_starts_at_the_rush_and_ends_on_the_result(show, files, counter
 
 def test_a_playback_shows_how_the_rush_builds_up(show, files):
     still, playing = show(files["counter"]), show(files["counter"], reduced_motion="no-preference")
-    playing.keyboard.press("End")
-    start = playing.evaluate(f"() => (document.querySelector('#play').click(), {TIME})")
+    start = playing.evaluate(
+        """() => {
+            const { state, player, seek } = journeysim, button = document.querySelector("#play");
+            if (state.isPlaying) button.click();
+            seek(player.animation.length);
+            button.click();
+            return player.time;
+        }"""
+    )
     count = "(time) => journeysim.player.crowds[0].count(time).waiting[0]"
     assert start < (rush := still.evaluate(TIME))
     assert still.evaluate(count, start) <= still.evaluate(count, rush) / 4
