@@ -19,9 +19,9 @@ seed: 145
 ask: Three tellers instead of six. How many more go home dissatisfied?
 guesses:
   - twice as many
-  - four times as many
-  - seven times as many
-  - ten times as many
+  - five times as many
+  - eight times as many
+  - twelve times as many
 right: 2
 
 today:
@@ -32,8 +32,8 @@ changed:
     staff.tellers.count: 3
 show:
   from: 09:00
-  until: 12:00
-  seconds: 25
+  until: 13:00
+  seconds: 30
   pile: unhappy
 
 reveal: >-
@@ -54,5 +54,5 @@ say:
   - "On a typical day, {median:gave_up:changed} more give up before their turn."
 expect:
   unhappy:
-    ratio_at_least: 3.5
-    ratio_at_most: 5
+    ratio_at_least: 4
+    ratio_at_most: 6

@@ -37,4 +37,5 @@ def test_the_line_grows_in_the_lesson_while_the_tellers_are_busy() -> None:
     lines = [((steps.joined <= now) & (now < called)).sum() for now in hours]
     assert lines[0] < lines[1] < lines[2]
     assert lines[2] > 10
+    assert steps.ended.max() < to_ticks(lesson.playback_span[1])  # the answer counts the whole line
     assert day.compute_metrics()["busy"] > 0.9

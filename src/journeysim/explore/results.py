@@ -209,7 +209,7 @@ class Judgement:
     delays : the touchpoints before which the what-if changes a delay.
     figures : the answer's texts for today and the what-if, by language and then by metric or, for the mean
         wait at a touchpoint, by ``queue/NAME``. Unless the what-if is recommended, ``headline_with_price``
-        adds its NPV or cost to an ``{effect}``.
+        adds its NPV or cost to an ``{effect}``. Otherwise ``headline_with_gain`` adds it to a bad one.
     """
 
     verdict: str

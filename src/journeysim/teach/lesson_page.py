@@ -112,6 +112,7 @@ class LessonPage:
             "language": file.language,
             "lesson": file.lesson,
             "page": file.page,  # ``day``, ``case`` or ``lunch`` (which only needs a map and a game)
+            "is_generated": lesson.is_generated,
             "change": lesson.change,
             "news": lesson.news,
             "ask": fill(file.ask),

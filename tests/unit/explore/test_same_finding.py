@@ -12,10 +12,12 @@ from journeysim.answer.estimates.comparison import BAD_STORIES, CUSTOMERS, GOOD_
 from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.verdict import describe_price
 from journeysim.explore.scenarios import load_baseline
+from journeysim.report.figures.chain import draw_chain
 from journeysim.report.figures.chain_content import build_chain_content
 from journeysim.report.figures.sweep_content import build_sweep_content
 from journeysim.report.town.story import read_town
 from journeysim.report.town.wording import list_story_rows, write_title
+from journeysim.utils.tones import WORSE
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.InputWarning")]
 
@@ -87,7 +89,7 @@ def test_only_a_recommended_gain_goes_without_its_price(run, explorer):
     assert write_title(read_town(run, "Four")).endswith(PRICE)
 
 
-def test_the_live_page_names_the_price_of_a_ticked_option(explorer, opened):
+def test_the_live_page_names_the_price_of_a_ticked_option(run, explorer, opened):
     with serve(explorer) as server:
         page = opened(server.address, is_ours=False)
         page.select_option("#option", "Four")
@@ -95,7 +97,23 @@ def test_the_live_page_names_the_price_of_a_ticked_option(explorer, opened):
         assert page.locator("article.better").count()
         assert "−50,000 EUR?" in page.inner_text("#details")
         assert "may be random variation" in page.inner_text("h1")
+        page.select_option("#option", "One")
+        page.locator("body:not(.preliminary) h1", has_text="“One”").wait_for(timeout=120_000)
+        mark = next(
+            row.cells["One"].judgement for row in build_short_answer(run).rows if row.key.metric == NPV
+        )
+        assert page.locator("#details span", has_text="NPV").get_attribute("class") == mark == "worse"
         page.context.close()
+
+
+def test_the_chain_colours_the_npv_as_the_answer_marks_it_even_if_its_range_includes_zero():
+    changes = {"Today": {RETENTION: (0.9, 0)}, "Plan": {RETENTION: (0.88, 1e-4), NPV: (-50_000, 55_000)}}
+    options = "  Today: {}\n  Plan: {set: {staff.tellers.count: 3}}\n"
+    content = build_chain_content(make_run(options, changes, months=12, replications=32), "Plan")
+    cell = content.overall[NPV].cells["Plan"]
+    assert (cell.judgement, content.npv.is_sure) == ("worse", False)
+    (amount,) = (each for each in draw_chain(content).axes[0].texts if each.get_fontsize() > 35)
+    assert (amount.get_text(), amount.get_color()) == (cell.text, WORSE.colour)
 
 
 @pytest.mark.parametrize(

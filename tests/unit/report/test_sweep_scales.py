@@ -67,3 +67,10 @@ def test_a_label_that_cannot_stay_by_its_dot_is_tied_to_it():
     box, leader = find_label_place(Box(0, 0, 0.4, 0.1), dot, rivals, [dot, *rivals], [])
     assert (leader[0][:2], leader[-1][:2]) == (dot[:2], box.find_nearest(dot))
     assert find_label_place(Box(0, 0, 0.4, 0.1), dot, [], [dot], [])[1] == []
+
+
+def test_a_long_level_stretch_has_one_label():
+    changes = {f"{n} tellers": {SATISFIED_VISITS: (0.08, 1e-4)} for n in range(5, 11)}
+    changes["Today"] = changes["4 tellers"] = {SATISFIED_VISITS: (-0.2, 0)}
+    run = make_run("  Today: {}\ngrid: {staff.tellers.count: [4, 5, 6, 7, 8, 9, 10]}\n", changes, months=12)
+    assert [text.get_text() for text in run.plot("sweep").axes[0].texts].count("88%") == 1

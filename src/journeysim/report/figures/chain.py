@@ -289,9 +289,11 @@ def _draw_total(
     """Draw the NPV with what qualifies it."""
     right, npv, (heading, tone) = board.width - MARGIN + 0.1, content.overall[NPV], content.name_total()
     middle, width = (left + right) / 2 + 0.05, right - left - 0.1
+    # The banner shares any doubt of the verdict, whereas the amount is marked as in the answer's table.
+    colour = TONES.get(npv.cells[content.option].judgement, NO_TONE).colour
     board.draw_banner(left, right, top, heading, tone)
     board.write(middle, top - 0.55, npv.label, 16, width)
-    board.write(middle, top - 1.15, content.quote(npv), 36, width, color=tone.colour, weight="bold")
+    board.write(middle, top - 1.15, content.quote(npv), 36, width, color=colour, weight="bold")
     for at, (label, text) in enumerate(_list_total_notes(content)):
         y = top - 2 - pitch * at
         board.write(middle, y, label, 15, width, lines=3, va="bottom")

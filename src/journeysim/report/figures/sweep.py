@@ -163,9 +163,9 @@ def _draw_panel(
             avoided.append(Box(dots[point].x, band.mean(), _MARK_RADIUS, np.ptp(band) / 2))
     taken += (dot for dot in dots.values() if not math.isnan(dot.y))
     _write_ticks(board, {x[each]: each.tick for each in order if each.tick})
-    # Labels keep off the axis, the next panel, the ticks and the heading.
+    # Labels keep off the axis, the next panel, the room below the scale and the heading.
     taken += [Box(side, 0, 1, np.inf) for side in (left - 1, right + 1.22)]
-    taken += [Box(0, band, np.inf, 0.3) for band in (_TICKS, _CEILING + 0.75)]
+    taken += [Box(0, band, np.inf, 0.3) for band in (_FLOOR - 0.35, _CEILING + 0.75)]
     labelled = {each: dots[each] for each in order if each.variant == content.points[0].variant}
     size = 13 if len(dots) > _FEW_POINTS else 15
     _label_points(board, labelled, cells, taken, avoided, panel.row.link, size)
@@ -217,9 +217,11 @@ def _label_points(
     written: list[Point] = []
     for point, dot in dots.items():
         text = cells[point].text
-        # Dots that cover one another share the label of the first.
+        # Dots that cover one another share the label of the first, as do those of a long level stretch.
         twins = [each for each in dots if math.dist(dots[each][:2], dot[:2]) < _MARK_RADIUS / 2]
-        if not text or any(each in twins for each in written):
+        is_level = any(abs(dots[each].y - dot.y) < _MARK_RADIUS / 2 for each in written)
+        is_spare = is_level and len(dots) > _FEW_POINTS and not point.is_baseline
+        if not text or is_spare or any(each in twins for each in written):
             continue
         lines = 1 + (measure_display_width(text) > _LABEL_COLUMNS)
         label = Box(0, 0, _measure(text, size) / 2 + 0.02, _HALF_LINE * (lines + text.count("\n")))

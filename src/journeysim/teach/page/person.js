@@ -5,23 +5,26 @@ const MIN_SHOWN_WAIT_MIN = 2.5; // shorter waits are not shown
 
 // Return the pictures of a visit, each as a function that draws into a box.
 function buildStoryboard(visit) {
-  const story = visit.steps.flatMap(({ touchpoint, queue, group, joined, started, indifferent }) => {
+  const story = visit.steps.flatMap(({ touchpoint, queue, group, joined, started, extra, indifferent }) => {
     const wait = Math.round(started - joined);
     const isVisible = group >= 0 && queue >= 0 && !map.back[touchpoint]; // one picture for a whole conversation
     return [
-      wait >= MIN_SHOWN_WAIT_MIN && ((ctx, box) => drawWait(ctx, box, wait)),
+      wait >= MIN_SHOWN_WAIT_MIN && ((ctx, box) => drawWait(ctx, box, wait, extra > 0)),
       isVisible && ((ctx, box) => cause.drawStaff(ctx, box, group, cause.getEncounterState(group, indifferent))),
     ].filter(Boolean);
   });
   return [...story, (ctx, box) => drawOutcome(ctx, box, visit)];
 }
 
-function drawWait(ctx, { x, y, w, h }, minutes) {
+function drawWait(ctx, { x, y, w, h }, minutes, hasExtraWait) {
   const font = getMinFontSize();
   const r = Math.min(0.22 * w, 0.36 * (h - font));
   drawSprite(ctx, getCustomerSprite(map, colours.followed, r, colours.ink), x + w / 2, y + (h - font) / 2);
   const text = formatMessage("{n} min", { n: minutes });
   drawText(ctx, text, x + w / 2, y + (h + 0.7 * font) / 2 + 1.2 * r, font, { align: "center", weight: 800 });
+  if (!hasExtraWait) return;
+  drawExtraWaitMark(ctx, [x + w / 2, y + (h - font) / 2, r]);
+  drawText(ctx, translate("Extra wait"), x + w / 2, y + (h - 2 * font) / 2 - 1.2 * r, font, { align: "center", room: w });
 }
 
 function drawOutcome(ctx, box, { pile, told, isAnswered }) {

@@ -157,7 +157,11 @@ function listSummaryRows() {
 function drawSummary([{ ctx, width, height }], rows) {
   const font = getMinFontSize();
   const gap = 0.2 * font;
-  const [from, until] = [11.6 * font, width - 0.4 * font];
+  // The options of one scenario may all have the same picture, so their names stand in its place.
+  const hasNames = rows.some(({ of }) => of.is_generated);
+  const longest = Math.max(0, ...rows.map(({ of }) => measureText(ctx, of.lesson, font)));
+  const from = hasNames ? Math.min(0.6 * width, longest + 7 * font) : 11.6 * font;
+  const until = width - 0.4 * font;
   const gains = rows.map(({ won }) => won);
   const figures = layOutFigures(gains, from, until, height - rows.length * gap);
   const { heights } = figures;
@@ -167,9 +171,11 @@ function drawSummary([{ ctx, width, height }], rows) {
   rows.forEach(({ of: lessonData, won: gain }, i) => {
     const h = Math.max(heights[i] + gap, Math.min(3.4 * font, heights[i] + free));
     drawBox(ctx, i === rows.length - 1 ? colours.card : colours.street, 0, top, width, h - gap);
-    drawLessonIcon(ctx, lessonData, { x: gap, y: top + gap, w: 4.2 * font, h: h - 3 * gap });
-    drawText(ctx, formatGain(gain), from - 0.5 * font, top + (h - gap) / 2, Math.min(2 * font, 0.8 * h), {
-      room: from - 5.2 * font,
+    const middle = top + (h - gap) / 2;
+    if (hasNames) drawText(ctx, lessonData.lesson, 2 * gap, middle, font, { room: from - 7 * font });
+    else drawLessonIcon(ctx, lessonData, { x: gap, y: top + gap, w: 4.2 * font, h: h - 3 * gap });
+    drawText(ctx, gain ? formatGain(gain) : "≈", from - 0.5 * font, middle, Math.min(2 * font, 0.8 * h), {
+      room: 6.2 * font,
       colour: getGainColour(gain),
       align: "right",
       weight: 800,
