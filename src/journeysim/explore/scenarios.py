@@ -194,7 +194,9 @@ class Baseline:
     def _drop_option_labels(self, labels: Mapping[str, Any]) -> dict[str, Any]:
         """Return display labels without those of the given scenario's options, which a copy does not have."""
         known = collect_scenario_texts(self.original or self.scenario)
-        kept, remaining = collect_scenario_texts(self.scenario), copy.deepcopy({**labels})
+        chosen = [replace(each, name=WHAT_IF) for each in self.own_options if each.name == self.option]
+        kept = collect_scenario_texts(replace(self.scenario, options=(*self.scenario.options, *chosen)))
+        remaining = copy.deepcopy({**labels})
         for sections, section in product(remaining.values(), known):
             for name in known[section].keys() - kept[section].keys():
                 sections.get(section, {}).pop(name, None)

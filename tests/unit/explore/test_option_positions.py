@@ -46,9 +46,12 @@ def test_an_option_is_read_however_it_is_written(changes, expected):
 
 
 def test_only_a_misspelt_label_is_warned_of_and_a_copy_has_no_label_of_an_option(tmp_path):
-    labels = {"zh": {"names": {"Changed": "改变", "tellers": "柜员", "Chagned": "错字"}}}
-    baseline = load(TINY_MAP, {"staff.tellers.count": 3}, labels=labels)
+    labels = {"zh": {"names": {"Changed": "改变", "helpers": "帮手", "Chagned": "错字"}}}
+    baseline = load(
+        TINY_MAP, {"staff.helpers": {"count": 1, "serves": ["line"], "cost_per_hour": 9}}, labels=labels
+    )
     assert [each.path for each in baseline.scenario.warnings] == ["labels.zh.names.Chagned"]
     copy = tmp_path / "copy.yaml"
     copy.write_text(baseline.with_option("Changed").format_scenario({}, {}), encoding="utf-8")
     assert [each.path for each in load_scenario(copy).warnings] == ["labels.zh.names.Chagned"]
+    assert "帮手" in copy.read_text(encoding="utf-8")
