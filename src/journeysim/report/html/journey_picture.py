@@ -8,7 +8,7 @@ from journeysim.answer.decision.decide import decide, find_pictured_option
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
-from journeysim.language import _, capitalise, join_sentences, translate_name
+from journeysim.language import _, capitalise, translate_name
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
@@ -40,7 +40,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         text = _("{summary}; before the change, the worst point is {point}.")
         sentence = text.format(summary=sentence.removesuffix(_(".")), point=content.worst_point)
     if content.money and decide(run).option != find_pictured_option(run):  # its ticks are no recommendation
-        sentence = join_sentences([sentence, add_full_stop(capitalise(content.money))])
+        sentence = add_full_stop(_("; ").join([sentence.removesuffix(_(".")), content.money]))
     table = _tabulate_steps(content)
     cells = (
         _("{subject}: {text}").format(
