@@ -210,6 +210,7 @@ class Judgement:
     figures : the answer's texts for today and the what-if, by language and then by metric or, for the mean
         wait at a touchpoint, by ``queue/NAME``. Unless the what-if is recommended, ``headline_with_price``
         adds its NPV or cost to an ``{effect}``. Otherwise ``headline_with_gain`` adds it to a bad one.
+        ``npv_mark`` says whether the NPV is ``better``, ``worse`` or ``uncertain``.
     """
 
     verdict: str

@@ -67,7 +67,9 @@ def test_every_surface_has_the_marks_of_the_answer(run, explorer, option, mark):
         assert (
             page.effects[metric] == chain.overall[metric].cells[option].judgement == answer[metric].judgement
         )
-    assert page.figures["en"][NPV][1] == chain.overall[NPV].cells[option].text == answer[NPV].text
+    assert chain.overall[NPV].cells[option].text == answer[NPV].text
+    assert page.figures["en"][NPV][1] == answer[NPV].text.removesuffix("?")
+    assert page.figures["en"]["npv_mark"][1] == answer[NPV].judgement
     swept = {key.metric: panel.row.cells[option].judgement for key, panel in sweep.items()}
     assert {RETENTION, BAD_STORIES, NPV} <= swept.keys()
     assert swept == {metric: answer[metric].judgement for metric in swept}
