@@ -60,7 +60,8 @@ def _read(slider: Slider, journey: Journey, plans: Sequence[DayPlan], option: Op
         case "delay":
             return {each.name: round(each.days) for each in list_delays(journey) if each.name == slider.name}
         case "visits":
-            return {"visits": sum(map(_count_arrivals, plans)) or journey.arrivals.visit_frequency}
+            arrivals = sum(float(plan.cumulative_arrivals[1][-1]) for plan in plans)
+            return {"visits": arrivals or journey.arrivals.visit_frequency}
         case "service_time":
             return _read_service_times(journey)
         case "attentive":
@@ -83,14 +84,6 @@ def _read_staff(journey: Journey, plans: Sequence[DayPlan], group: str) -> _Sett
         return {"usual": 0}
     mean = sum(count * ticks for count, ticks in durations.items()) / durations.total()
     return {"usual": durations.most_common(1)[0][0], "mean": mean}
-
-
-def _count_arrivals(plan: DayPlan) -> float:
-    """Return a number in proportion to a day's expected arrivals."""
-    ends = (*plan.rate_ticks[1:], plan.closes)
-    return sum(
-        rate * (end - start) for start, end, rate in zip(plan.rate_ticks, ends, plan.rates, strict=False)
-    )
 
 
 def _read_service_times(journey: Journey) -> _Settings:

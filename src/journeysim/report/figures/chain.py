@@ -38,7 +38,7 @@ from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.9, 0.4, 0.54, 0.9
 _AMOUNT_WIDTH = 1.4
-_NARROW_WIDTH, _DRIVER_HEIGHT = 6.6, 1.75
+_NARROW_WIDTH, _NARROW_NOTE_HEIGHT, _DRIVER_HEIGHT = 6.6, 1.1, 1.75
 _UNTITLED_SPAN = (KEY - 0.15, LEGEND + 0.3)
 
 
@@ -76,50 +76,33 @@ def draw_chain(content: ChainContent, ax: AxesLike | None = None, *, has_title: 
 def draw_narrow_chain(content: ChainContent) -> Figure:
     """Draw the chain from top to bottom, for a phone."""
     columns = _Columns(MARGIN, 3.5, _NARROW_WIDTH - MARGIN, _NARROW_WIDTH)
+    whole = columns._replace(effect=columns.part)  # for a figure with no effect beside it
     banners = _list_banners(content)
     part_height = _LINE_HEIGHT * bool(content.parts)
-    total_height = 0 if content.npv is None else 2.1 + 1.1 * len(_list_total_notes(content))
+    total_height = 0 if content.npv is None else 2.1 + _NARROW_NOTE_HEIGHT * len(_list_total_notes(content))
     top = KEY + 0.9 + total_height + _DRIVER_HEIGHT + _LINE_HEIGHT * len(content.asked)
     top += (_DRIVER_HEIGHT + part_height) * len(content.paths) + (1 + part_height) * len(banners)
     with open_board(None, KEY - 0.35, top + 0.3, _NARROW_WIDTH) as (figure, board), board.explain_marks():
         board.draw_legend(_list_legend(content), top)
         y = top - 0.7
-        _draw_driver(board, content, content.cause, columns._replace(effect=columns.part), y)
+        _draw_driver(board, content, content.cause, whole, y)
         y -= _DRIVER_HEIGHT
         for row in content.asked:
             _write_figure(board, y + 0.2, row.label, content.quote(row), OPTION_COLOUR)
             y -= _LINE_HEIGHT
         for path in content.paths:
-            _draw_driver(
-                board,
-                content,
-                path.driver,
-                columns if path.customers else columns._replace(effect=columns.part),
-                y,
-            )
+            _draw_driver(board, content, path.driver, columns if path.customers else whole, y)
             if path.customers:
                 _draw_effect(board, content, path, columns, y)
             y -= _DRIVER_HEIGHT
             _write_part(board, content, path.part, y + 0.2)
             y -= part_height
         for part, (text, tone) in banners.items():
-            board.axes.axhspan(
-                y - 0.5, y + 0.26, MARGIN / board.width, 1 - MARGIN / board.width, color=tone.tint, lw=0
-            )
-            board.write(
-                board.width / 2,
-                y - 0.12,
-                text,
-                17,
-                board.width - 3 * MARGIN,
-                lines=2,
-                color=tone.colour,
-                weight="bold",
-            )
+            _draw_tall_banner(board, y, text, tone)
             _write_part(board, content, part, y - 0.8)
             y -= 1 + part_height
         if content.npv is not None:
-            _draw_total(board, content, MARGIN, y, 1.1)
+            _draw_total(board, content, MARGIN, y, _NARROW_NOTE_HEIGHT)
     return figure
 
 
@@ -145,6 +128,13 @@ def _list_legend(content: ChainContent) -> dict[str, dict[str, Any]]:
     return {
         format_option_name(name): {"color": each, "marker": "s", "size": 16} for name, each in colours.items()
     }
+
+
+def _draw_tall_banner(board: Board, y: float, text: str, tone: Tone) -> None:
+    """Draw a banner of two lines across the board."""
+    margin, room = MARGIN / board.width, board.width - 3 * MARGIN
+    board.axes.axhspan(y - 0.5, y + 0.26, margin, 1 - margin, color=tone.tint, lw=0)
+    board.write(board.width / 2, y - 0.12, text, 17, room, lines=2, color=tone.colour, weight="bold")
 
 
 def _write_figure(board: Board, y: float, label: str, text: str, colour: str) -> None:
