@@ -161,7 +161,7 @@ def test_the_flag_of_a_steep_first_fall_leaves_its_dot_in_view(minutes):
     assert not any(left < x < right and top < y < bottom for x, y in shapes[label - 2].points)
 
 
-def test_a_compared_blueprint_gives_the_cost_in_its_heading():
+def test_the_blueprint_and_the_report_give_the_cost_of_a_rejected_option():
     bank = make_card().patched({"currency": "EUR"})
     options = {"Today": {}, "Dear": {"set": {"arrivals.volume_factor": 0.9}, "cost_per_year": 70_000}}
     done = run(bank, options=options, days=5, replications=2, jobs=1)
@@ -170,3 +170,4 @@ def test_a_compared_blueprint_gives_the_cost_in_its_heading():
         "costs 70,000 EUR more a year"
         in build_drawing_content(dear.journey, done, option="Dear", before=today).caption
     )
+    assert "costs 70,000 EUR more a year" in render_journey_picture(done).sentence

@@ -124,7 +124,11 @@ def test_option_names_are_not_truncated(opened: Any, tmp_path: Path, name: str) 
 @pytest.mark.slow
 def test_call_centre_uses_phone_wording(opened: Any, tmp_path: Path) -> None:
     page = shown(opened, tmp_path, CALLS, "More calls", {"arrivals.volume_factor": 1.1})
-    assert page.locator("h1").inner_text().count("hung up unanswered on this day.") == 1
+    assert (
+        page.locator("h1")
+        .inner_text()
+        .endswith("hung up unanswered on this day. How many will with “More calls”?")
+    )
     assert "called" in page.locator("main h2").nth(1).inner_text()
 
 

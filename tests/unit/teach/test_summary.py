@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from tests.support.pages.shop_lessons import FASTER, SLOWER, teach
-from tests.support.pages.trainer_page import go_to, step
+from tests.support.pages.trainer_page import go_to, read_drawn_texts, record_drawn_texts, step
 
 from journeysim.teach import year_projection
 from journeysim.teach.year_projection import SAVED_YEARS_FILE
@@ -28,12 +28,20 @@ def folder(taught, tmp_path):
     return shutil.copytree(taught[0], tmp_path / "shop")
 
 
-def test_the_last_lesson_has_the_chain_of_the_verdict(tmp_path):
+def test_the_summary_names_the_options_and_the_last_lesson_has_the_verdicts_chain(tmp_path, opened):
     document, (run,) = teach(tmp_path, FASTER + SLOWER)
     first, last = document.lessons
     assert "chain" not in first
     assert last["chain"]["title"] == run.recommendation["sentences"][0]
     assert "Today → Faster" in last["chain"]["alt"]
+    lessons = [{**lesson, "town": None} for lesson in document.lessons]
+    (tmp_path / "page.html").write_text(replace(document, lessons=lessons).render_html(), encoding="utf-8")
+    page = opened((tmp_path / "page.html").as_uri(), reduced_motion="reduce")
+    record_drawn_texts(page)
+    script = "keys => { journeysim.state.shown = keys; return journeysim.open(keys[1], 'street'); }"
+    page.evaluate(script, [first["key"], last["key"]])
+    page.keyboard.press("PageDown")
+    assert {first["lesson"], last["lesson"]} <= {each["text"] for each in read_drawn_texts(page)[0]}
 
 
 def test_the_chain_replaces_a_summary_of_one_row(taught, opened, tmp_path):
