@@ -22,6 +22,7 @@ from tools.explanations.market import MONTHS as FIGURE_MONTHS, follow_hazards
 
 import journeysim
 from journeysim.branch import RandomStreams
+from journeysim.market.case_mix import price_cases
 from journeysim.market.customers.satisfaction import (
     compute_fading,
     get_residual_harm,
@@ -212,11 +213,11 @@ def test_prices_and_distance():
     )
 
 
-def build_ledger(lost, won, served_each=1.0, usually_served=1.0):
+def build_ledger(lost, won, business=1.0):
     """Return the months of a bank that starts with 1,000 of 3,000 people, at an annual margin of 300."""
     lost, won = lost[:, None], won[:, None]
     closing = 1000 + np.cumsum(won - lost, axis=0)
-    cases = served_each * (closing + lost - won) / (usually_served * closing)
+    cases = business * (closing + lost - won) / closing
     margin, people = np.full((36, 1), 300.0), np.array([3000])
     return CustomerLedger(margin, closing, lost, won, cases, 0 * won, np.ones_like(won), people)
 
@@ -232,8 +233,8 @@ def test_margins_and_costs(monthly_cases, growth, extra_cases):
         "costs 6 times as much, once",
     )
     lost, won = np.full(36, 10.0), np.full(36, 10.0 + growth)
-    option = build_ledger(lost, won, monthly_cases + extra_cases, monthly_cases)
-    option = option.price_cases(build_ledger(lost, lost), np.array([monthly_cases]))
+    change = np.array([[[[0.0], [0.0]], [[extra_cases], [0.0]]]])  # more are served by staff
+    option = build_ledger(lost, won, 1 + price_cases(change, np.array([[[monthly_cases], [0.0]]])))
     closing, visiting = 1000 + growth * MONTHS, 1000 + growth * (MONTHS - 1)
     value = min(60 / 7, 120 / (12 * monthly_cases))
     margins = closing * 0.8 * 300 / 12 + visiting * (60 / 12 + extra_cases * value)

@@ -214,6 +214,21 @@ def test_a_lost_sale_is_not_charged_twice(before):
     assert abs(measure_business({"Faulty": before | {FAILS: 0.2}}, sales)["Faulty"]) < 2000
 
 
+@pytest.mark.parametrize(("customers", "failing"), [(250, 0.6), (250, 0.99), (1200, 0.95), (1200, 1)])
+def test_a_change_and_its_reverse_agree_in_size(customers, failing):
+    market = {"customers": customers, "months": 6, "warm_up_months": 2, "rivals": {}}
+
+    def measure(before, after):
+        journey = ROOMY | {"touchpoints": {"desk": DESK | {"failure_rate": before}}}
+        return measure_business({"Changed": {FAILS: after}}, journey, market=market)["Changed"]
+
+    # Three years are worth 2.6 when discounted.
+    by_hand = failing * min(8300, 14 * customers) * 60 / 7 * 2.6
+    gain, loss = measure(failing, 0), measure(0, failing)
+    assert gain == pytest.approx(by_hand, rel=0.06)
+    assert gain == pytest.approx(-loss, rel=0.02)
+
+
 def test_frequent_use_of_an_app_is_not_priced_like_visits():
     app = {"arrivals": "40 per hour", "staff": {}, "touchpoints": {"desk": APP | {"failure_rate": 0.1}}}
     result = run_bank({"Mended": {FAILS: 0}}, app)

@@ -6,7 +6,7 @@
 - ``network``: the social network, generated or read from files.
 - ``word_of_mouth``: the models of how stories spread and change reputations.
 - ``retention``: churn, tenure, programmes, states and lifetime value. ``money``: their cash flows.
-- ``case_mix``: staffed and self-service cases, which ``money`` prices apart.
+- ``case_mix``: the value of served cases, which differs between staff and self-service.
 - ``dynamics``: the steps of a month, from visits to churn and choice of bank.
 - ``projection``: the monthly loop of a replication, and its metrics and NPV.
 

@@ -1,4 +1,4 @@
-"""Which of a bank's cases are self-service, so that their number does not cheapen the others.
+"""The value of served cases, in which the number of self-service cases does not cheapen the others.
 
 A mix counts the cases that can earn margin. Its last three axes are `BEGUN` and `SERVED`, `STAFFED` and
 `SELF_SERVICE`, and the segments.
@@ -13,12 +13,16 @@ from journeysim.journey.checks.outcomes import flag_valued_needs
 from journeysim.journey.checks.routes import compute_case_steps
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
+from journeysim.market.customers.satisfaction import TYPICAL_CASES
+from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 
 BEGUN, SERVED = 0, 1
 STAFFED, SELF_SERVICE, VALUED = 0, 1, 2
 """The kinds of need. A `VALUED` one, such as a loan, earns through its outcomes instead of the margin."""
+MAX_PRICED_CASES = 2 * TYPICAL_CASES
+"""Assumption: beyond this many cases begun a year, more cases only make each worth less."""
 _MIN_STAFFED_STEPS = 0.5
 """Assumption: a need is self-service if staff handle fewer steps than this in an average case."""
 
@@ -56,7 +60,27 @@ def count_mix(
     return np.array(counts, dtype=np.float64).reshape(2, -1, segments)
 
 
-def compute_staffed_gain(change: FloatArray) -> FloatArray:
+def price_cases(change: FloatArray, begun: FloatArray) -> FloatArray:
+    """Return the value of a change in a customer's monthly mix, where `TYPICAL_CASES` a year are worth 1.
+
+    Each case served has one price, unless a customer begins so many that each must be slight, like a daily
+    use of an app. Self-service does not count against the cases that staff handle, or merely listing an app
+    would devalue the counter.
+
+    Parameters
+    ----------
+    change : shape (months, 2, 2, segments).
+    begun : shape (months, 2, segments), the cases of each kind that a customer usually begins in a month.
+    """
+    price, staffed_price = (
+        MONTHS_PER_YEAR / TYPICAL_CASES / np.maximum(cases * MONTHS_PER_YEAR / MAX_PRICED_CASES, 1.0)
+        for cases in (begun.sum(axis=1), begun[:, STAFFED])
+    )
+    served = change[:, SERVED].sum(axis=1)
+    return np.asarray(served * price + _compute_staffed_gain(change) * (staffed_price - price))
+
+
+def _compute_staffed_gain(change: FloatArray) -> FloatArray:
     """Return the staffed cases that a change of the monthly mix serves more, shape (months, segments).
 
     Demand that only moves between staff and self-service is the same business, so it counts for neither. Its

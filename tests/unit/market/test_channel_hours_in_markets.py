@@ -5,6 +5,8 @@ import polars as pl
 import pytest
 from tests.support.market.small_markets import make_scenario
 
+from journeysim.market.case_mix import SERVED
+from journeysim.market.projection.option_changes import compute_visit_ratio
 from journeysim.market.projection.records import sum_metric
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
@@ -54,7 +56,8 @@ def count_cases_per_full_margin(projection):
         )
         for key in ("served_cases", "customers")
     )
-    return served.sum(axis=1) / (customers * projection.baseline_cases).sum(axis=1)
+    full = projection.baseline_cases[SERVED].sum(axis=0) * compute_visit_ratio(projection.option_state)
+    return served.sum(axis=1) / (customers * full).sum(axis=1)
 
 
 @pytest.fixture(scope="module")
