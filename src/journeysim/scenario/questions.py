@@ -51,6 +51,7 @@ OF_WHOLE_OPTIONS = (
     "worth_3_years",
     "extra_cost_per_year",
     "one_off_cost",
+    "one_off_value",
     "cost_per_year",
     "break_even_month",
     "extra_value_per_year",

@@ -89,6 +89,9 @@
   figures: [break_even_month]
 - {en: [extra cost, saving a year], zh: [每年增加成本, 每年节省], figures: [extra_cost_per_year]}
 - {en: [one-off cost, one-off saving], zh: [一次性成本, 一次性节省], figures: [one_off_cost]}
+- en: [one-off value, one-off value gained, one-off value lost]
+  zh: [一次性业务价值, 一次性业务价值增加, 一次性业务价值减少]
+  figures: [one_off_value]
 - {en: [net gain, net loss], zh: [净增收益, 每年净损失], figures: [net_gain_per_year]}
 - en: [outcome value gained, outcome value lost]
   zh: [每年业务价值增加, 每年业务价值减少]
