@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from datetime import date
-from typing import Literal
+from typing import Any, Literal
 
 from journeysim.answer.decision.by_branch import merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Share
@@ -18,8 +18,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.demand.appointments import compare_slots
 from journeysim.journey.schema.model import Journey
-from journeysim.market.customers.state import OURS
-from journeysim.scenario.scenario import Option
+from journeysim.scenario.closures import list_closures
 
 _MAX_BRIEF_CLOSURE_DAYS = 92
 """Changed opening hours that last less than a quarter are reported as a total instead of per week."""
@@ -60,13 +59,15 @@ def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
     """Yield how many customers find the branch closed, and how many of them come back."""
     (before, after), expected = card.get_definition_pair(option), card.get_expected_visits(option)
     missed, share = float(expected.missed.sum()), after.behaviour.choosing.another_time
-    moved, closed, weeks, days = missed - float(expected.lost.sum()), after.other_hours(before), 1.0, {}
+    moved, closed, weeks = missed - float(expected.lost.sum()), after.other_hours(before), 1.0
+    details: dict[str, Any] = {}
     kind: Literal["brief_closure", "branch_closure", "weekly_closure", "no_staff_left"]
     if closed is not None and (closed.last - closed.first).days < _MAX_BRIEF_CLOSURE_DAYS:
         kind, weeks = "brief_closure", len(after.weeks_beside(before)) / 7
-        days = {"first": closed.first, "last": closed.last}
-    elif _closes_a_branch(after):
+        details = {"first": closed.first, "last": closed.last}
+    elif closures := list_closures(after, before):
         kind = "branch_closure"
+        details = {"receivers": tuple(dict.fromkeys(each.receiver.name for each in closures))}
     else:
         kind = "weekly_closure" if share == 0 or moved >= MIN_CUSTOMER_CHANGE else "no_staff_left"
     assumed = Finding.of(
@@ -81,14 +82,8 @@ def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
         lost=Count(n - later),
         share=Share(share),
         assumption=assumed,
-        **days,
+        **details,
     )
-
-
-def _closes_a_branch(option: Option) -> bool:
-    """Return whether an option permanently closes some, but not all, of our branches."""
-    branches = () if option.market is None else option.market.banks[OURS].branches
-    return 0 < sum(branch.journey.arrivals.volume_factor == 0 for branch in branches) < len(branches)
 
 
 def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Finding]:

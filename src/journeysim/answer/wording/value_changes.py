@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -13,7 +13,9 @@ from journeysim.answer.metric_columns import format_name_preview
 from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.answer.wording.settings import format_value_in_effect, name_setting
 from journeysim.errors import format_inline_value
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
+from journeysim.journey.schema.sketch import to_short_map
 from journeysim.language import _, gettext_noop
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.typed_changes import find_adjustment
@@ -22,6 +24,7 @@ from journeysim.scenario.values_in_effect import ValueChange, compare_values, sp
 _MAX_VALUE_LENGTH = 70
 _MAX_VALUES = 4
 """The most values that are given for one change, which can differ by branch or have several entries."""
+_MAX_DIFFERENCES = 12
 _PERIOD_LABELS = {"from": gettext_noop("from {day}"), "until": gettext_noop("until {day}")}
 
 
@@ -63,6 +66,29 @@ def describe_changes(
         is_readable = lines and (reader == "terminal" or not is_technical)
         clauses += lines if is_readable else phrase_findings([finding], Terms.of(scenario))
     return clauses
+
+
+def describe_map_differences(first: Journey, other: Journey, ignored: Collection[str] = ()) -> list[str]:
+    """Describe each value of a map that differs from another's, apart from texts and ``ignored`` paths."""
+    texts = dict.fromkeys(("journey", *Journey.list_keys("description", "display")))
+    old, new = (to_short_map(each.document).data | texts for each in (first, other))
+    lines = [
+        _format_change(name_setting(path), ValueChange(path, *values))
+        if _is_short(path, *values)
+        else _("{}: {}").format(name_setting(path), _("differs"))
+        for path, *values in _find_differences(old, new)
+        if path not in ignored
+    ]
+    return _abridge(lines, _MAX_DIFFERENCES)
+
+
+def _find_differences(old: Any, new: Any, *keys: str) -> Iterator[tuple[str, Any, Any]]:
+    """Yield the path and both values wherever two mappings differ."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        for key in old | new:
+            yield from _find_differences(old.get(key), new.get(key), *keys, str(key))
+    elif old != new:
+        yield join_path(*keys), old, new
 
 
 def _describe_values(today: Option, option: Option, path: str, typed: Any, to: str) -> list[str]:
@@ -126,6 +152,6 @@ def _add_detail(text: str, detail: str) -> str:
     return _("{name} ({detail})").format(name=text, detail=detail)
 
 
-def _abridge(lines: list[str]) -> list[str]:
-    more = len(lines) - _MAX_VALUES
-    return [*lines[:_MAX_VALUES], _("and {n} more").format(n=more)] if more > 1 else lines
+def _abridge(lines: list[str], most: int = _MAX_VALUES) -> list[str]:
+    more = len(lines) - most
+    return [*lines[:most], _("and {n} more").format(n=more)] if more > 1 else lines

@@ -20,6 +20,7 @@ from pydantic.fields import FieldInfo
 from journeysim.errors import MAX_LISTED_NAMES, find_misspelt_name, format_inline_value
 from journeysim.journey.calendar.days import parse_span
 from journeysim.journey.schema.bounds import get_annotated_type
+from journeysim.journey.schema.branch_hints import suggest_branch_change
 from journeysim.journey.schema.field_types import (
     find_model,
     find_type,
@@ -167,6 +168,9 @@ class UnknownKey:
                     lazy_format("write {}", _format_entry(self.outer[-1], nested)), self.outer, nested
                 )
         match self.section, self.name, self.value:
+            case "OptionFile", "branches", dict(branches) if branches:
+                hints = (suggest_branch_change(name, (), changes) for name, changes in branches.items())
+                return Mend(join_messages([*hints]))
             case _, path, _ if "." in path and "set" in self.fields:
                 return Mend(lazy_format("put changes to the map under set"))
             case "Arrivals", name, str(rate) if " per " in rate and not find_intended_key(name, self.fields):

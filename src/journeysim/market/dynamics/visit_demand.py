@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from functools import cached_property
@@ -179,6 +179,29 @@ class BranchDemand:
             )
             for month in self.months
         ]
+
+
+def find_receivers(demands: Sequence[BranchDemand], month: int) -> dict[int, int]:
+    """Return the position of the branch that takes each closed branch's customers, if any is still open."""
+    branches, receivers = [each.branch for each in demands], {}
+    for number, demand in enumerate(demands):
+        if demand.has_closed(month):
+            still_open = (n for n in _follow_nearest(branches, number) if demands[n].takes_walk_ins(month))
+            if (receiver := next(still_open, None)) is not None:
+                receivers[number] = receiver
+    return receivers
+
+
+def _follow_nearest(branches: Sequence[MarketBranch], number: int) -> Iterator[int]:
+    """Yield the positions of the other branches, each the nearest to the one before.
+
+    Where ``nearest`` is missing or leads back in a ring, the next untried branch in the list follows.
+    """
+    untried = {branch.name: position for position, branch in enumerate(branches) if position != number}
+    while untried:
+        following = (each.name for each in chain(branches[number:], branches))
+        name = next(name for name in chain([branches[number].nearest], following) if name in untried)
+        yield (number := untried.pop(str(name)))
 
 
 def _count_moved_visits(branch: MarketBranch, month: TimelineMonth, baseline: MarketBranch) -> FloatArray:

@@ -1,0 +1,34 @@
+"""The branches that an option closes for good, and where their customers go."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from journeysim.market.dynamics.visit_demand import BranchDemand, find_receivers
+from journeysim.market.money import NPV_MONTHS
+from journeysim.market.settings import MarketBranch, Timeline, count_whole_months
+from journeysim.scenario.scenario import Option
+from journeysim.utils.identity_key import cache_by_identity
+
+
+class Closure(NamedTuple):
+    """A branch that closes."""
+
+    branch: MarketBranch  # as in the baseline
+    receiver: MarketBranch  # the branch that takes its customers, as in the option
+
+
+@cache_by_identity(maxsize=256)
+def list_closures(option: Option, baseline: Option) -> tuple[Closure, ...]:
+    """Return the closures as the simulation makes them, which are none if no other branch stays open."""
+    market, pairs = option.market, option.branches_beside(baseline)
+    if market is None or len(pairs) < 2:
+        return ()
+    # A period that begins after the simulated months still counts in the NPV.
+    period = pairs[0][1].period
+    start = count_whole_months(market.start_date, period.first) if period else 0
+    timeline = Timeline.of(market, 0, max(market.months, min(start + 2, NPV_MONTHS)))
+    months = [month for month in timeline.months if month.days]
+    demands = [BranchDemand(*pair, months, option.behaviour.choosing.another_time) for pair in pairs]
+    receivers = find_receivers(demands, timeline.months[-1].number)
+    return tuple(Closure(pairs[closed][0], pairs[receiver][1]) for closed, receiver in receivers.items())
