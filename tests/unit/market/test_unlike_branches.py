@@ -139,14 +139,52 @@ def test_ranked_gain_without_an_interval_is_no_clear_help():
 
 
 @pytest.mark.slow
-def test_ranking_names_the_options_that_change_the_visits(tmp_path):
-    (tmp_path / "branch.yaml").write_text(json.dumps(changed(BRANCH, {"arrivals.per_hour": 10})))
-    (question := tmp_path / "where.yaml").write_text(
-        "scenario: Where\njourney: all branches\ndays: 4\noptions:\n  Today: {}\n"
-        "  More: {set: {staff.tellers.count: 4}}\n  Half: {set: {arrivals.volume_factor: 0.5}}\n"
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+def test_ranking_counts_the_own_visits_of_each_option(tmp_path):
+    """Nobody waits, so an option gains or loses exactly the visits that it adds or removes."""
+    (tmp_path / "branch.yaml").write_text(json.dumps(BRANCH))
+    changes = {
+        "Busier": ({"arrivals.volume_factor": 1.5}, 200),
+        "Quieter": ({"arrivals.volume_factor": 0.25}, -300),
+        "Closed": ({"arrivals.volume_factor": 0}, -400),
+        "One day": ({"hours.tue": "closed"}, -0.2 * 400 / 2),  # 80% of Tuesday's customers come on Monday
+    }
+    options = {"Today": {}} | {name: {"set": change} for name, (change, _) in changes.items()}
+    question = {"scenario": "Where", "journey": "all branches", "days": 8, "options": options}
+    (file := tmp_path / "where.yaml").write_text(json.dumps(question))
+    [branch] = rank_branches(file, replications=3, jobs=1).branches
+    assert {name: gain.mean for name, gain in branch.gains.items()} == pytest.approx(
+        {name: gain for name, (_, gain) in changes.items()}, abs=12
     )
-    text = " ".join(str(rank_branches(question, replications=2, jobs=1)).split())
-    assert "The number of visits changes with Half, but" in text
+
+
+@pytest.mark.slow
+def test_customers_go_to_the_nearest_branch_that_the_answer_names():
+    branches = {name: {"customers": 1000, "journey": BRANCH} for name in "ABC"}
+    branches["A"]["nearest"] = "C"
+    brief = {"set": CLOSE_A, "period": {"from": "2027-01-11", "until": "2027-01-17"}}
+    options = {"Today": {}, "Other": {"set": CLOSE_A}, "Brief": brief}
+    market = {"customers": 3000, "months": 2, "branches": branches}
+    found = run(make_scenario(options, market, parameter_sampling="central"), jobs=1, steps=False)
+    visits = [each["visits_per_day"].mean for each in found.options[1].by("branch").values()]
+    assert visits == pytest.approx([0, 400, 400 + 320], rel=0.05)
+    assert "Of these, 640 go to C," in found.answers["Other"]
+    assert "Of these, 640 come at another time and 160 stay away" in found.answers["Brief"]
+
+
+@pytest.mark.slow
+def test_closure_without_rivals_loses_the_same_visits_and_business():
+    branches = {name: {"customers": 1000, "journey": BRANCH} for name in "AB"}
+    options, market = {"Today": {}, "Other": {"set": CLOSE_A}}, {"customers": 2000, "branches": branches}
+    alone, beside_rivals = (
+        run(make_scenario(options, market | rivals, parameter_sampling="central"), jobs=1, steps=False)
+        for rivals in ({"rivals": {}}, {})
+    )
+    today, closed = (each.metrics for each in alone.options)
+    assert closed["visits_per_day"].mean / today["visits_per_day"].mean == pytest.approx(0.9, abs=0.02)
+    assert closed["customers_end"].mean == pytest.approx(2000)
+    usual_loss = beside_rivals.options[1].metrics["npv_from_served"].mean
+    assert closed["npv_from_served"].mean == pytest.approx(usual_loss, rel=0.3)
 
 
 @pytest.mark.slow

@@ -162,23 +162,12 @@ def _format_page(
         [
             *wrap_text(ranking.question, ""),
             "",
-            *format_labelled(label, [*answer, *_describe_changed_visits(ranking)], indent),
+            *format_labelled(label, answer, indent),
             *(["", *table.format_lines()] if table else []),
             *([""] if trust or changed or omitted else []),
             *(line for heading, texts in parts.items() for line in format_labelled(heading, texts, indent)),
         ]
     )
-
-
-def _describe_changed_visits(ranking: BranchRanking) -> Iterator[str]:
-    """Yield a warning about the options whose gain cannot be read from the service level."""
-    options = dict.fromkeys(option for branch in ranking.branches for option in branch.visits_changed_by)
-    text = _(
-        "The number of visits changes with {options}, but gains are counted on today's visits, so they can "
-        "be wrong even in sign. Run the branch alone."
-    )
-    if options:
-        yield text.format(options=translate_lazy(join_names([*options])))
 
 
 def _format_gain(gain: Estimate) -> str:
