@@ -10,6 +10,7 @@ from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks
 
 from journeysim import run
+from journeysim.scenario.questions import parse_question
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.utils.text_tables import measure_display_width
 
@@ -28,6 +29,7 @@ def list_further_lines(page):
     return [(example, line.replace("`", "")) for example, line in rows]
 
 
+OF_BRANCHES = [name for name, text in SCENARIOS.items() if "nearest:" in text]
 FURTHER_LINES = [row for page in PAGES.values() for row in list_further_lines(page)]
 
 
@@ -38,17 +40,18 @@ def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
     file.write_text(SCENARIOS[name], encoding="utf-8")
     checked = journeysim("check", str(file))
     assert (checked.returncode, checked.stderr) == (0, "")
-    one_month = SCENARIOS[name].replace("months: 12", "months: 1, warm_up_months: 1")
+    one_month = SCENARIOS[name].replace("months: 12}", "months: 1, warm_up_months: 1}")
+    one_month = one_month.replace("months: 12\n", "months: 1\n  warm_up_months: 1\n")
     metric = "days_to_success_mean" if "outcomes:" in one_month else "wait_mean_min"
     metrics = run(parse_scenario(one_month, name, ROOT), replications=2, jobs=1, steps=False).metrics.filter(
-        metric=metric
+        metric=metric, **({"scope": "all"} if name in OF_BRANCHES else {})
     )
     today, *options = (each["value"].mean() for each in metrics.partition_by("option"))
     assert max(options) < today
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SCENARIOS)
+@pytest.mark.parametrize("name", [name for name in SCENARIOS if name not in OF_BRANCHES])
 def test_further_lines_change_the_results_of_their_example_without_a_warning(name):
     """A line that changes more than it names would draw a warning."""
     lines = [line for example, line in FURTHER_LINES if example == name and not line.startswith("market.")]
@@ -71,7 +74,14 @@ def test_market_lines_change_the_market_without_a_warning(name, line):
 
 
 def test_further_lines_name_the_examples():
-    assert {example for example, _ in FURTHER_LINES} == SCENARIOS.keys()
+    assert {example for example, _ in FURTHER_LINES} == SCENARIOS.keys() - {*OF_BRANCHES}
+
+
+@pytest.mark.parametrize(("name", "page"), [*zip(OF_BRANCHES, PAGES.values(), strict=True)])
+def test_questions_about_the_branches_are_understood(name, page):
+    scenario = parse_scenario(SCENARIOS[name], name, ROOT)
+    texts = re.findall(r'`--ask "?([^`"]+)', page.read_text(encoding="utf-8"))
+    assert [parse_question(text, scenario).part for text in texts] == ["branch", "branch"]
 
 
 @pytest.mark.parametrize("language", PAGES)
@@ -81,7 +91,7 @@ def test_guide_prints_the_blocks_and_lines_whole_and_the_prose_wrapped(language,
     assert (done.returncode, done.stderr) == (0, "")
     files = dict(re.findall(r"(?ms)^# -+ (\S+) -+\n(.*?)^# -+$", done.stdout))
     assert files == {block.written_to: block.text for block in blocks(page) if block.written_to}
-    assert len(files) == 3
+    assert len(files) == 4
     assert [line for _, line in list_further_lines(page) if f"\n    {line}\n" not in done.stdout] == []
     prose = re.sub(r"(?ms)^# -+ .*?^# -+$|^    [^\n]*", "", done.stdout)
     assert max(map(measure_display_width, prose.splitlines())) <= 60
