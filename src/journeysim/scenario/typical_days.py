@@ -1,15 +1,17 @@
-"""Whether the simulated days of a run without a market are typical of its year, judged from the calendar."""
+"""Whether the simulated days of a run are typical of its year, judged from the calendar and the map."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from functools import partial
 
 import numpy as np
 
-from journeysim.branch.model.day_plan import compute_daily_staff_cost, is_open, plan_day
+from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day
+from journeysim.journey.checks.open_cases import count_days_to_fill
+from journeysim.journey.checks.outcomes import can_lapse
 from journeysim.journey.checks.workload import compute_work_by_touchpoint, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
@@ -20,8 +22,10 @@ from journeysim.scenario.special_days import list_dated_terms
 from journeysim.scenario.year import (
     count_changed_days,
     has_short_roster,
+    is_replayed,
     list_run_days,
     list_year_days,
+    measure_changed_shares,
     select_changed_days,
     sum_rostered_ticks,
 )
@@ -42,6 +46,8 @@ _SLIGHT_PEAK = 0.2
 """The share by which the busiest simulated day may then fall short of the year's."""
 _LIGHT_MEAN_LOAD, _LIGHT_PEAK_LOAD = 0.25, 0.5
 """Assumption: staff lose hardly any business below these busy shares of an average and of their worst day."""
+_SLIGHT_BACKLOG_DAYS = 3.65
+"""The days of arrivals below which a starting backlog holds less than 1% of a year's cases."""
 
 
 @dataclass(frozen=True)
@@ -100,13 +106,9 @@ def has_untypical_days(scenario: Scenario) -> bool:
 def overweights_dates(scenario: Scenario) -> bool:
     """Return whether an option acts on a clearly larger share of the simulated days than of the year."""
     baseline = scenario.baseline_option
-    for option in scenario.options:
-        if changed := count_changed_days(option, baseline):
-            in_year, in_run = changed
-            year, run = list_year_days(option, baseline), list_run_days(option, baseline)
-            if in_year / len(year) < (1 - _TOLERANCE) * in_run / len(run):
-                return True
-    return False
+    weighted = (each for each in scenario.options if count_changed_days(each, baseline))
+    shares = (measure_changed_shares(each, baseline) for each in weighted)
+    return any(of_year < (1 - _TOLERANCE) * of_run for of_year, of_run in shares)
 
 
 def _has_daily_target(scenario: Scenario) -> bool:
@@ -157,8 +159,12 @@ def has_income(option: Option) -> bool:
 
 @cache_by_identity(maxsize=256)
 def _is_untypical(option: Option, baseline: Option) -> bool:
-    if baseline.year and baseline.journey.arrivals.recorded:
+    if is_replayed(baseline):
         return _is_log_untypical(option, baseline)
+    is_short = baseline.days[-1].number < (1 - _TOLERANCE) * 365
+    maps = (*baseline.branch_maps, *option.branch_maps) if baseline.year or baseline.market else ()
+    if is_short and any(_has_passing_backlog(each, baseline.days) for each in maps):
+        return True
     year = list_year_days(option, baseline)
     if not year or has_short_roster(option, baseline):
         return False
@@ -167,19 +173,32 @@ def _is_untypical(option: Option, baseline: Option) -> bool:
     return any(_check_days(option, baseline, _DaySample(list_run_days(option, baseline), year)))
 
 
+def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
+    """Return whether a team clears a starting backlog, whose effects a short run cannot tell from the year's.
+
+    Its withdrawals would seem to recur, and the files that remain after the run would seem never to earn.
+    """
+    week = [days[0].date + timedelta(number) for number in range(7)]
+    for name, point in journey.touchpoints.items():
+        if not (point.starting_backlog and journey.outcomes):
+            continue
+        busy = _estimate_busy_share(journey, journey.lines_of(point), *week)
+        age_days = count_days_to_fill(journey, name)
+        if busy >= 1 or age_days < 1:
+            continue
+        outlasts_run = age_days * busy / (1 - busy) > days[-1].number
+        earns = age_days > _SLIGHT_BACKLOG_DAYS and any(each.value for each in journey.outcomes.values())
+        if (earns and outlasts_run) or any(can_lapse(journey, need) for need in journey.needs):
+            return True
+    return False
+
+
 def _is_log_untypical(option: Option, baseline: Option) -> bool:
-    """Return whether an option acts on another share of a log's days than of a year's."""
-    run = list_run_days(option, baseline)
-    changed = set(select_changed_days(option, baseline, run))
-    if not changed or baseline.days[-1].number > (1 - _TOLERANCE) * 365:
+    """Return whether an unweighted option acts on another share of a log's days than of a year's."""
+    if count_changed_days(option, baseline):
         return False
-    if {*list_dated_terms(option.journey)} - {*list_dated_terms(baseline.journey)}:
-        return len(changed) < len(run)
-    weekday_shares = [
-        np.mean([day in changed for day in run if day.weekday() == weekday])
-        for weekday in {day.weekday() for day in run}
-    ]
-    return not np.isclose(len(changed) / len(run), np.mean(weekday_shares), rtol=_TOLERANCE)
+    of_year, of_run = measure_changed_shares(option, baseline)
+    return bool(of_run) and not np.isclose(of_run, of_year, rtol=_TOLERANCE)
 
 
 def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator[bool]:
@@ -225,18 +244,19 @@ def _is_lightly_loaded(journey: Journey, queues: Sequence[str], days: _DaySample
     return bool(peak < _LIGHT_PEAK_LOAD and peak * loads.mean() < _LIGHT_MEAN_LOAD * loads.max())
 
 
-def _estimate_busy_share(journey: Journey, queues: Sequence[str], day: date) -> float:
-    """Return how busy the staff of some queues would be on a date if nobody shared any of their work."""
-    hours, ticks = journey.hours_on(day), max(sum_rostered_ticks(journey, queue, day) for queue in queues)
-    if hours is None or not ticks:
-        return np.inf
+def _estimate_busy_share(journey: Journey, queues: Sequence[str], *days: date) -> float:
+    """Return how busy the staff of some queues would be on some dates if nobody shared any of their work."""
     served = {queue for name in journey.groups_serving(queues) for queue in journey.staff[name].serves}
     steps = [name for name, point in journey.touchpoints.items() if served & {*journey.lines_of(point)}]
-    minutes = 0.0
-    for source in list_arrival_sources(journey, day):
-        work = compute_work_by_touchpoint(journey, source.mix, source.start)
-        minutes += source.count_per_day(hours) * sum(work[step] for step in steps)
-    return minutes * TICKS_PER_MINUTE / ticks
+    minutes = ticks = 0.0
+    for day in days:
+        if (hours := journey.hours_on(day)) is None:
+            continue
+        ticks += max(sum_rostered_ticks(journey, queue, day) for queue in queues)
+        for source in list_arrival_sources(journey, day):
+            work = compute_work_by_touchpoint(journey, source.mix, source.start)
+            minutes += source.count_per_day(hours) * sum(work[step] for step in steps)
+    return minutes * TICKS_PER_MINUTE / ticks if ticks else np.inf
 
 
 def _count_arrivals(journey: Journey, day: date) -> float:

@@ -14,7 +14,6 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.answer.estimates.year import differs_over_year
 from journeysim.branch.cases.warm_up import count_warm_up_days
 from journeysim.branch.demand.demand_shift import is_accepting_customers
 from journeysim.journey.checks.outcomes import can_succeed_later_without, list_delays_ahead
@@ -145,11 +144,10 @@ def _count_branches_with(steps: tuple[str, ...], option: Option) -> int:
 
 def find_unsettled_years(card: Scorecard) -> Iterator[Finding]:
     """Yield the options whose yearly gain depends on cases that an overloaded team will never reach."""
-    if not card.has_market and differs_over_year(card.run.scenario, SUCCESS_RATE):
-        usual = _list_credited_delays(card, card.baseline)
-        for option in card.others:
-            if _list_credited_delays(card, option) != usual:
-                yield Finding.of("delay_before_overload", option=option.name)
+    usual = _list_credited_delays(card, card.baseline)
+    for option in card.others:
+        if _list_credited_delays(card, option) != usual:
+            yield Finding.of("delay_before_overload", option=option.name)
 
 
 def _list_credited_delays(card: Scorecard, option: OptionResult) -> list[object]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
     BACKLOG_GROWTH,
+    CUSTOMERS,
     DAYS_TO_CLOSE,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
@@ -98,6 +99,9 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
         # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
         if load is None and days and peak is not None and peak.mean < _LATEST_PASSING_PEAK * days[-1].number:
             is_growing = is_stuck = False
+        # If it also has idle time, a few weeks' growth is chance. Only a market's demand can outgrow the map.
+        if load is None and at_work < _SATURATED and CUSTOMERS not in option.metrics:
+            is_growing = False
         # The growth alone understates the excess where cases expire or are withdrawn.
         excess = load - 1 if load is not None else growth / done if done else math.nan
         yield Team(

@@ -32,6 +32,7 @@ from journeysim.answer.estimates.rounded_sums import round_customers
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
+from journeysim.answer.estimates.year import YEARLY_NET_VALUE
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.effects import find_option_effect
@@ -237,7 +238,8 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
     read = {option.name: read_figure(card, option.name, key, run) for option in card.options}
     levels = _complete_levels(card, key, {name: level for name, (level, _samples) in read.items()})
     samples = {name: each for name, (_level, each) in read.items()}
-    clear = [*_find_clear(card, key, samples, is_compared=run is card.comparable_run)]
+    is_compared = run is card.comparable_run and key.metric != YEARLY_NET_VALUE
+    clear = [*_find_clear(card, key, samples, is_compared=is_compared)]
     growing = key._replace(metric="turnaround_days_mean") if key.metric == BACKLOG else key
     row = Row(
         key,

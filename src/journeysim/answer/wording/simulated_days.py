@@ -32,7 +32,7 @@ def limit_search_answer(text: str, scenario: Scenario, *, is_daily: bool = False
     if not (limit := describe_day_limit(scenario, is_daily=is_daily)):
         return text
     text, days = add_day_limit(text, limit), count_days_to_simulate(scenario.baseline_option)
-    if scenario.baseline_option.journey.arrivals.recorded:  # `days` cannot lengthen a log
+    if not days or scenario.baseline_option.journey.arrivals.recorded:  # `days` lengthens no market or log
         return text
     hint = _("To simulate a year, write days: {n} in the scenario.").format(n=days)
     return TechnicalNote(

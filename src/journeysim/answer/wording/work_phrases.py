@@ -127,6 +127,13 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         "the yearly gain or loss of {option} can be far off, because cases on their way to an overloaded "
         "team count as future successes; simulate a year"
     ),
+    "untypical_months": gettext_noop(
+        "the simulated months are not typical of the year, because a starting backlog passes, so the yearly "
+        "figures may be wrong; to simulate a year, write months: 12 under market"
+    ),
+    "one_off_value_gained": gettext_noop("It gains {amount} once, by finishing cases sooner."),
+    "one_off_value_lost": gettext_noop("It loses {amount} once, by finishing cases later."),
+    "one_off_value_spread": gettext_noop("The net result spreads the one-off value over {years} years."),
     "free_interruptions": gettext_noop(
         "the {team} work on files between customers; these interruptions are assumed to be free, so sharing "
         "staff may look too good"

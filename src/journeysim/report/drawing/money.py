@@ -28,7 +28,11 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
         clauses.append(text.format(amount=format_sum(ranking, once)))
     if any(ranking.accounts[each.name].is_cost_missing for _sign, each in others):
         clauses.append(_("some costs not entered") if clauses else _("cost not entered"))
-    clauses = clauses or [_("costs the same")]
+    is_unreached = any(ranking.accounts[each.name].is_cost_unreached for _sign, each in others)
+    clauses = clauses or [_("costs the same on the simulated days") if is_unreached else _("costs the same")]
+    if value := sum(sign * ranking.accounts[each.name].one_off_value for sign, each in others):
+        text = _("gains {amount} once") if value > 0 else _("loses {amount} once")
+        clauses.append(text.format(amount=format_sum(ranking, value)))
     if card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others):
         npv = round_npv(card, after, before).total
         text = _("3-year NPV {amount}").format(amount=format_sum(ranking, npv.mean, is_signed=True))
