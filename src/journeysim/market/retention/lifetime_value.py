@@ -27,30 +27,43 @@ from journeysim.market.retention.state_outlook import (
 )
 from journeysim.market.retention.tenure import LIFETIME_MONTHS
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.utils.units import FloatArray
+from journeysim.utils.units import BoolArray, FloatArray
 
 if TYPE_CHECKING:
     from journeysim.market.projection.replication import Projection
 
 
 def compute_lifetime_values(
-    projection: Projection, ledger: CustomerLedger, perceived: FloatArray
+    projection: Projection,
+    ledger: CustomerLedger,
+    perceived: FloatArray,
+    usual: CustomerLedger | None = None,
+    changed_months: float = 0,
 ) -> FloatArray:
     """Return the mean lifetime value of an existing customer, by segment, shape (segments,).
 
     After the simulated months, churn is that of the baseline's last year plus the option's recent difference,
     to the extent that the option still applies. Margins after the third year are those of the third year.
+    Once an option has ended and the third year is over, customers leave and earn as in the baseline.
 
     Parameters
     ----------
     ledger : the option's customers and margins over `NPV_MONTHS` months.
     perceived : shape (`NPV_MONTHS`,), the extent to which customers respond to the option's changes in each
         month, 0 to 1.
+    usual : the baseline's ``ledger``, if this is another option.
+    changed_months : the months until its changes other than programmes have ended, which can be infinite.
     """
-    later, state_factor = follow_todays_customers(projection, _extrapolate_churn(projection, perceived))
-    return _sum_margins(
-        projection, ledger, np.vstack([_compute_monthly_churn(projection), later]), state_factor
+    baseline = projection.baseline or projection
+    programmes = _mark_programme_changes(projection.option_state.market, baseline.option_state.market)
+    is_over = _mark_months_after_end(changed_months, programmes)
+    in_force = np.maximum(_extend_to_lifetime(perceived) * ~is_over, programmes)
+    later, state_factor = follow_todays_customers(
+        projection, _extrapolate_churn(projection, in_force), has_ended=bool(is_over[NPV_MONTHS])
     )
+    own, before = _compute_net_margins(projection, ledger), _compute_net_margins(baseline, usual or ledger)
+    churn = np.vstack([_compute_monthly_churn(projection), later])
+    return _sum_margins(projection, np.where(is_over[:, None], before, own), churn, state_factor)
 
 
 def compute_terminal_value(
@@ -72,9 +85,10 @@ def compute_terminal_value(
     usual = simulated.extrapolate(simulated, unchanged, unchanged)
     if has_valued_states(projection):
         first = remove_state_churn(baseline, _compute_monthly_churn(baseline))
-        churn = np.vstack([first, _extrapolate_churn(baseline, unchanged)])
+        churn = np.vstack([first, _extrapolate_churn(baseline, np.zeros(LIFETIME_MONTHS))])
+        margins = _compute_net_margins(baseline, usual)
         after, before = (
-            _sum_margins(baseline, usual, *follow_final_customers(each, churn))
+            _sum_margins(baseline, margins, *follow_final_customers(each, churn))
             for each in (projection, baseline)
         )
         gain = ledger.customers[-1] * after - usual.customers[-1] * before
@@ -84,27 +98,37 @@ def compute_terminal_value(
     return float(np.nansum(gain) * compute_discount_factors(baseline.option_state.behaviour.money)[-1])
 
 
-def _extrapolate_churn(projection: Projection, perceived: FloatArray) -> FloatArray:
+def _mark_months_after_end(changed_months: float, programmes: FloatArray) -> BoolArray:
+    """Flag the months of a lifetime that follow both the NPV's and the end of a temporary option."""
+    months = np.arange(LIFETIME_MONTHS)
+    in_force = max(changed_months, ((months + 1) * programmes).max())
+    return np.asarray((in_force > 0) & (months >= max(in_force, NPV_MONTHS)))
+
+
+def _extrapolate_churn(projection: Projection, in_force: FloatArray) -> FloatArray:
     """Return the churn of today's customers outside every state, from the simulated months to their end."""
     baseline = projection.baseline or projection
-    in_force = np.maximum(
-        perceived, _mark_programme_changes(projection.option_state.market, baseline.option_state.market)
-    )
     churn, usual = (remove_state_churn(each, _compute_monthly_churn(each)) for each in (projection, baseline))
-    return extrapolate_rates(churn, usual, _extend_to_lifetime(in_force)) * _compute_ageing_factor(baseline)
+    return extrapolate_rates(churn, usual, in_force) * _compute_ageing_factor(baseline)
+
+
+def _compute_net_margins(projection: Projection, ledger: CustomerLedger) -> FloatArray:
+    """Return a customer's net margin outside every state, shape (`LIFETIME_MONTHS`, segments)."""
+    # The ledger's own factor is that of all our customers, including those who keep joining.
+    rules, ledger = projection.option_state.behaviour.money, replace(ledger, state_factor=None)
+    net = ledger.compute_margins(rules) - ledger.compute_retention_cost(rules)
+    return _extend_to_lifetime(
+        np.divide(net, ledger.customers, out=np.zeros_like(net), where=ledger.customers > 0)
+    )
 
 
 def _sum_margins(
-    projection: Projection, ledger: CustomerLedger, churn: FloatArray, state_factor: FloatArray | float
+    projection: Projection, margins: FloatArray, churn: FloatArray, state_factor: FloatArray | float
 ) -> FloatArray:
     """Return a customer's discounted net margin by segment, given each month's churn and margin factor."""
-    # The ledger's own factor is that of all our customers, including those who keep joining.
-    rules, ledger = projection.option_state.behaviour.money, replace(ledger, state_factor=None)
-    retained = np.cumprod(1 - np.minimum(churn, 1.0), axis=0)
-    net = ledger.compute_margins(rules) - ledger.compute_retention_cost(rules)
-    margin = np.divide(net, ledger.customers, out=np.zeros_like(net), where=ledger.customers > 0)
+    rules, retained = projection.option_state.behaviour.money, np.cumprod(1 - np.minimum(churn, 1.0), axis=0)
     discount = (1 + rules.discount_rate) ** (-np.arange(1, LIFETIME_MONTHS + 1) / MONTHS_PER_YEAR)
-    values = (discount[:, None] * retained * _extend_to_lifetime(margin) * state_factor).sum(axis=0)
+    values = (discount[:, None] * retained * margins * state_factor).sum(axis=0)
     return np.where(projection.option_state.initial_customers > 0, values, np.nan)
 
 
@@ -121,14 +145,14 @@ def _compute_monthly_churn(projection: Projection) -> FloatArray:
 def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
     """Flag the months in which a what-if option changes our retention or marketing programmes.
 
-    Each of the `NPV_MONTHS` months is 1 if they differ, otherwise 0.
+    Each of the `LIFETIME_MONTHS` months is 1 if they differ, otherwise 0.
     """
     if market.programmes == baseline.programmes:
-        return np.zeros(NPV_MONTHS)
+        return np.zeros(LIFETIME_MONTHS)
     option_active, baseline_active = (
         [
             [one for one in each.programmes.values() if is_active(one, each, month)]
-            for month in range(NPV_MONTHS)
+            for month in range(LIFETIME_MONTHS)
         ]
         for each in (market, baseline)
     )

@@ -61,21 +61,23 @@ def remove_state_churn(projection: Projection, churn: FloatArray) -> FloatArray:
 
 
 def follow_todays_customers(
-    projection: Projection, later: FloatArray
+    projection: Projection, later: FloatArray, *, has_ended: bool
 ) -> tuple[FloatArray, FloatArray | float]:
     """Return the later churn of today's customers, and their margin factor from the first month on.
 
-    ``later`` is the churn outside every state after the simulated months, shape (months, segments).
+    ``later`` is the churn outside every state after the simulated months, shape (months, segments). If the
+    option ``has_ended``, customers enter the baseline's states as they do in the baseline.
     """
-    members, retained = (
-        _select_valued(projection).values(),
-        projection.option_state.customers[RETAINED_COHORT],
-    )
+    valued, retained = _select_valued(projection), projection.option_state.customers[RETAINED_COHORT]
+    members = valued.values()
     if not members:
         return later, 1 / _get_todays_factor(projection)
+    entering = valued | (_select_valued(projection.baseline or projection) if has_ended else {})
     chains = (
-        _Chain(each.form, compute_share(each.expected[:, RETAINED], retained), _get_recent_entry(each))
-        for each in members
+        _Chain(
+            each.form, compute_share(each.expected[:, RETAINED], retained), _get_recent_entry(entering[name])
+        )
+        for name, each in valued.items()
     )
     churn, factor = _follow(projection, chains, later)
     simulated = np.prod([1 + (e.form.margin_factor - 1) * np.array(e.retained_share) for e in members], 0)
