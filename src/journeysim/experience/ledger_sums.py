@@ -150,7 +150,7 @@ def sum_ledger(
         _Sum.ENDED: ends,
         _Sum.LOST: (kind == "loss")[rows.outcome],
         _Sum.SUCCESSES: (kind == "success")[rows.outcome],
-        _Sum.TICKS: rows.ended - rows.joined,
+        _Sum.TICKS: rows.done - rows.joined,  # any further wait is that of a parallel step
         _Sum.CASE_TICKS: rows.case_ticks * ends,
         _Sum.STAFF_TICKS: rows.staff_ticks,
         _Sum.COST_MICROS: rows.cost_micros,
