@@ -42,6 +42,7 @@ def average_months(by_month, first, last):
 
 def check_answers(answers, months):
     """Yield a law, a question and its violations, for the laws that concern what a user is told."""
+    has_files = ("backlog", "", "Today") in answers
     for (word, ending, option), answer in answers.items():
         question = f"{word} {ending} [{answer.source}] {option}"
         yield "possible", question, laws.check_possible(answer)
@@ -57,6 +58,8 @@ def check_answers(answers, months):
             total = average_months(answers[word, "by month", option], min(RECENT_MONTHS, months), months)
         if preposition == "by" and total and answer.parts and not answer.has_other_total:
             yield "parts", question, laws.check_parts(word, name, answer, total, months)
+        if (word, ending) == ("cost per visit", "by step") and answer.total and not has_files:
+            yield "costs", question, laws.check_step_costs(answer, answers["visits", ending, option])
         if elsewhere and answer.total:
             yield "word", question, laws.check_word(word, answer.total, elsewhere)
 
@@ -129,18 +132,6 @@ def test_main_figures_obey_the_laws_where_customers_return():
     assert len(answers) > 8
     checks = check_answers(answers, get_scorecard(run).months)
     assert [(law, question, figures) for law, question, found in checks for figures in found] == []
-
-
-@pytest.mark.slow
-def test_hours_by_step_add_up_if_no_file_is_open_at_either_end():
-    document, _alike = SCENARIOS["back_office"](random.Random(0))
-    quiet = "2026-06-01..2027-01-31", "2027-02-04..2027-06-01"
-    document["journey"]["arrivals"]["day_factor"] = dict.fromkeys(quiet, 1e-6)  # 0 would skip these days
-    run = simulate(document, scenario="files", days=12, replications=2, options={"Today": {}})
-    work = run.metrics.filter(metric="staff_min_per_day")
-    parts, total = (work.filter(scope=scope)["value"].sum() for scope in ("need_step", "all"))
-    assert total > 0
-    assert parts == pytest.approx(total, rel=1e-9)
 
 
 @pytest.mark.slow

@@ -10,16 +10,14 @@ EXEMPTIONS = {
         r"saturday: (visits|volume|calls|cases) by weekday .* Saturday": "the total has the baseline's days",
         r"app: (visits|volume|cases) by weekday": "the total spreads the weekend's visits over the open days",
         r"by state": "a customer can be in several states, or in none",
-        r"back_office: staff hours by step": (
-            "the total counts work on its day, and a step when the customer's wait ends, so they differ by "
-            "the work on files that are open at the start or the end of the run"
-        ),
+        r"cost per visit by step": "a visit can pass several steps, so `check_step_costs` adds the costs up",
         r"branches: (visits|volume|calls|cases|overtime|number of .*) by (branch|step|staff)": (
             "a branch has its own open days"
         ),
         r"branches: queue length by (step|branch)": "the total is that of an average branch",
         r"longest .* by (queue )?wait": "a rare band covers only the replications that reach it",
     },
+    "costs": {r"^branches:": "a branch has its own open days"},
     "stored": {
         r": leaving": "it has the unit of churn, but covers only visitors, and only the months of the run",
     },

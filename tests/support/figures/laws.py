@@ -1,6 +1,7 @@
 """The laws of figures. Each check yields the figures that violate its law.
 
 parts     the parts of an amount add up to its total, and other totals lie among their parts
+costs     the costs of the visits to each step add up to that of all visits
 stored    a figure from the records equals the stored one, overall and in each part
 flat      groups that are alike by construction have the same figure, apart from noise
 possible  values and intervals lie in the figure's range, and each part has its own label
@@ -128,6 +129,13 @@ def _find_impossibility(answer, cell):
     # Whole days, and shares of all or none, can be the same in every replication.
     is_continuous = cell["records"] and figure.unit == "minutes" and value > 0
     return "no width" if is_continuous and high - low < 1e-9 else ""
+
+
+def check_step_costs(costs, visits):
+    """Work on files has no visits, so this holds only without it."""
+    added = sum(part["value"] * visits.parts[name]["value"] for name, part in costs.parts.items())
+    if not is_equal(added, total := costs.total["value"] * visits.total["value"]):
+        yield f"steps cost {added:.5g}, all visits {total:.5g}"
 
 
 def check_word(word, here, elsewhere):

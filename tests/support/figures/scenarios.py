@@ -168,6 +168,34 @@ def app(rng):
     return document | {"options": {"Move": {"needs.errand b.start": "tap"}}}, TWINS
 
 
+def office(rng):
+    """Return work of every kind, for the laws of steps alone."""
+    needs = {"cash": "kiosk", "errand a": "counter", "errand b": "counter", "loan": "advice"}
+    wrap_up = {"by_need": dict.fromkeys(needs, "1 min") | {"loan": f"{rng.randint(8, 12)} min"}}
+    file = {"lane": "back", "without_customer": True}
+    journey = _map(
+        arrivals={"per_hour": rng.randint(14, 18), "day_factor": {"fri": 1.2}},
+        patience="10-30 min",
+        staff={
+            "tellers": {"count": 1, "cost_per_hour": 25},
+            "advisers": {"count": 4, "cost_per_hour": 35},
+            "kiosks": {"count": 1, "kind": "machine", "cost_per_hour": 3},
+        },
+        outcomes={"signed": {"kind": "success", "value": 100}},
+        touchpoints={
+            "kiosk": {"served_by": "kiosks", "service_time": "3 min", "next": "leave"},
+            "counter": {"served_by": ["tellers", "advisers"], "service_time": "5 min", "next": "leave"},
+            "advice": {"served_by": "advisers", "service_time": "12 min", "wrap_up": wrap_up, "cost": 4},
+            "check": file | {"served_by": "advisers", "service_time": "10 min", "outcome": "signed"},
+            "survey": file | {"service_time": {"constant": "3 days"}},
+        },
+    )
+    journey["needs"] = {name: {"share": "25%", "start": start} for name, start in needs.items()}
+    journey["touchpoints"]["advice"]["next"] = "check"
+    journey["touchpoints"]["check"]["in_parallel"] = ["survey"]
+    return {"journey": journey, "days": 15, "replications": 4}, TWINS
+
+
 def states(rng):
     borrower = {
         "outcomes": ["signed"],

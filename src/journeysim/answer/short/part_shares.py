@@ -8,14 +8,18 @@ from itertools import chain
 
 import numpy as np
 
+from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.rows import Row, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.workloads import STAFF_MINUTES, list_branch_maps
 from journeysim.answer.estimates.year import find_open_dates
 from journeysim.answer.short.replies import Reply, find_clear_options
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
 
 _PERIODS = ("day", "changed_days", "month")
+_OF_PEOPLE = (STAFF_HOURS, STAFF_MINUTES, "overtime_min_per_day")
+"""The figures whose total leaves out machines."""
 
 
 def are_summable(reply: Reply) -> bool:
@@ -43,6 +47,26 @@ def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
     ):
         whole = sum_parts(card, reply.rows)
     return {option: level for option, level in whole.levels.items() if level > 0}
+
+
+def drop_machines(card: Scorecard, reply: Reply) -> Reply:
+    """Return a reply with only those parts of the staff hours that their total covers.
+
+    That total is the people's, so a breakdown of nothing but machines has none.
+    """
+    if not reply.total or reply.total.key.metric not in _OF_PEOPLE:
+        return reply
+    maps = [pair for each in card.definitions.values() for pair in list_branch_maps(each)]
+    groups = ((prefix + name, group) for prefix, each in maps for name, group in each.staff.items())
+    machines = {("staff", name) for name, group in groups if group.kind != "person"}
+    people = tuple(row for row in reply.rows if row.key[:2] not in machines)
+    return replace(reply, rows=people) if people else replace(reply, total=None)
+
+
+def explain_machines(card: Scorecard, reply: Reply) -> list[str]:
+    """Return a note if some parts of the staff hours are those of machines."""
+    has_machines = drop_machines(card, reply).rows != reply.rows
+    return [_("The total and the shares are those of people, without machines.")] * has_machines
 
 
 def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:

@@ -17,6 +17,8 @@ from journeysim.scenario.measures import MEASURES
 from journeysim.scenario.questions import Question, name_parts, parse_question
 
 _OF_NPV = ("worth_3_years", "break_even_month", "npv_from_costs")
+_UNIT_COSTS = ("cost_per_visit", "cost_per_success")
+"""These need no market. That of the whole can be far from a part's, so it never stands in for one."""
 _LAST_RESORTS = {"en": ("time", "satisfaction", "visits"), "zh": ("用时", "满意率", "业务量")}
 """The figures that nearly every run has. The first stands in only for a duration."""
 
@@ -52,6 +54,7 @@ def _give_reason(card: Scorecard, question: Question, reply: Reply, nearest: Que
     if question.direction and choose_records(card, question):
         return _("Only the figures that a run stores can have a target.")
     needs_market = figure.about == "customers" or figure.link in ("retention", "money")
+    needs_market = needs_market and figure.name not in _UNIT_COSTS
     if not card.has_market and (needs_market or (question.of_records and question.of_records.needs_market)):
         return _("That figure needs a market.")
     if question.part or question.name or (nearest and nearest.figure_words == question.figure_words):
@@ -84,6 +87,7 @@ def _iter_neighbours(question: Question) -> Iterator[str]:
         product(own, [""]),
         product(resorts, (*part, "")),
     )
+    is_cost_of_part = figure.name in _UNIT_COSTS and (question.part or question.name)
     template = get_translations(language).gettext("{figure} by {dimension}")
-    for each, by in chain(*steps):
+    for each, by in product(own, (parts["step"], parts["need"])) if is_cost_of_part else chain(*steps):
         yield template.format(figure=each, dimension=by) if by else each
