@@ -1,0 +1,140 @@
+"""Staff hours, costs and durations by step, and the customers of a closed day, make their totals."""
+
+import random
+import re
+from functools import cache
+
+import pytest
+from tests.support.figures.answers import ask
+from tests.support.figures.laws import check_step_costs
+from tests.support.figures.scenarios import office
+from tests.support.shortcuts import shorten_market_warm_up, shorten_settling
+
+import journeysim
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.estimates.workloads import _compute_wrap_up_min
+from journeysim.report.drawing.slide.persona import build_slide
+
+pytestmark = pytest.mark.slow
+MARKET = {"market": {"customers": 2000, "months": 2, "warm_up_months": 1}, "parameter_sampling": "central"}
+
+
+def simulate(journey, **settings):
+    document = {"scenario": "Parts", "journey": journey, "replications": 2, "options": {"Today": {}}}
+    with shorten_settling(), shorten_market_warm_up():
+        return journeysim.run(document | settings, jobs=1, progress=None)
+
+
+def draw_office():
+    return office(random.Random(0))[0]["journey"]
+
+
+@cache
+def run_office(has_market=False):
+    options = {"Today": {}, "Four days": {"hours.fri": "closed"}}
+    return simulate(draw_office(), options=options, **MARKET if has_market else {"days": 15})
+
+
+def answer(run, word, ending="", option="Today"):
+    return ask(run, [(word, ending)])[0][word, ending, option]
+
+
+def read_values(run, word, ending, option="Today"):
+    found = answer(run, word, ending, option)
+    return {name: part["value"] for name, part in found.parts.items()}, found.total["value"]
+
+
+def write_answer(run, question):
+    return " ".join(str(run.ask(question)).split())
+
+
+@pytest.mark.parametrize("has_market", [False, True])
+@pytest.mark.parametrize("option", ["Today", "Four days"])
+def test_the_hours_of_the_steps_are_those_of_the_people(has_market, option):
+    run = run_office(has_market)
+    steps, total = read_values(run, "staff hours", "by step", option)
+    groups, _total = read_values(run, "staff hours", "by staff", option)
+    assert sum(steps.values()) == pytest.approx(total)
+    assert groups["tellers"] + groups["advisers"] == pytest.approx(total)
+    card = get_scorecard(run)
+    workloads = card.get_workloads(card.others[0])
+    by_step, by_group = (
+        [sum(each.hours[side] for each in workloads if each.kind == kind) for side in (0, 1)]
+        for kind in ("step", "staff")
+    )
+    assert by_step == pytest.approx(by_group)
+
+
+def test_an_older_runs_wrap_up_is_that_of_those_who_reach_the_step():
+    journey = run_office().scenario.baseline_option.journey
+    written = draw_office()["touchpoints"]["advice"]["wrap_up"]["by_need"]["loan"]
+    assert f"{_compute_wrap_up_min(journey, 'advice'):g} min" == written
+
+
+def test_shares_of_staff_hours_leave_out_machines():
+    text = str(run_office().ask("staff hours by staff"))
+    shares = dict(re.findall(r'work of "(\w+)", hours a year +[\d,]+ \((\d+)%\)', text))
+    assert shares.keys() == {"tellers", "advisers"}
+    assert sum(map(int, shares.values())) == 100
+    assert 'work of "kiosks"' in text
+
+
+def test_the_costs_of_the_steps_are_that_of_all_visits():
+    journey = draw_office()
+    del journey["touchpoints"]["check"], journey["touchpoints"]["survey"], journey["outcomes"]
+    del journey["touchpoints"]["advice"]["next"]
+    run = simulate(journey, days=5)
+    costs, visits = (answer(run, word, "by step") for word in ("cost per visit", "visits"))
+    assert [*check_step_costs(costs, visits)] == []
+    kiosk = costs.parts["kiosk"]["value"] * visits.parts["kiosk"]["value"]
+    assert kiosk == pytest.approx(8 * 3, rel=0.02)  # 8 hours at 3 EUR, and a little overtime
+
+
+def test_work_on_files_has_no_cost_per_visit_and_no_stand_in():
+    text = write_answer(run_office(), "cost per visit at check")
+    assert "cannot answer" in text
+    assert "needs a market" not in text
+    assert 'is "cost per visit"' not in text
+
+
+def test_the_wait_for_parallel_work_is_its_own():
+    run = run_office()
+    days, total = read_values(run, "days", "by step")
+    assert days["loan: survey"] == pytest.approx(3)
+    assert days["loan: check"] < 0.5
+    assert sum(days.values()) - days["loan: check"] == pytest.approx(total, abs=0.1)
+    of_records, _total = read_values(run, "median days at a step", "by step")
+    assert of_records["check"] < 0.5
+    slide = build_slide(run, persona="twin a:loan")
+    column, cell = next(
+        each for each in zip(slide.columns, slide.bands[0].cells, strict=True) if each[0].work
+    )
+    assert column.title == "Survey"
+    assert cell.duration_min.value == pytest.approx(3 * 24 * 60, rel=0.01)
+
+
+def test_a_long_wait_for_parallel_work_is_blamed_on_it():
+    journey = draw_office()
+    journey["touchpoints"]["advice"]["next"] = {"to": "check", "acceptable_wait": "1 day"}
+    metrics = simulate(journey, days=10).metrics.filter(scope="need_step", metric="dissatisfied_fraction")
+    check, survey = (metrics.filter(name=f"loan: {name}")["value"].mean() for name in ("check", "survey"))
+    assert check == 0
+    assert survey > 0.5
+
+
+@pytest.mark.parametrize("has_market", [False, True])
+def test_those_kept_out_belong_to_their_day_and_segment(has_market):
+    run = run_office(has_market)
+    staying_away = 1 - run.scenario.baseline_option.behaviour.choosing.another_time
+    days, total = read_values(run, "unserved", "by day", "Four days")
+    assert days["fri"] == pytest.approx(staying_away, abs=0.08)
+    assert days["mon-thu"] < total < days["fri"]
+    segments, total = read_values(run, "unserved", "by segment", "Four days")
+    assert sum(segments.values()) / 2 == pytest.approx(total, abs=0.005)
+
+
+@pytest.mark.parametrize(
+    "target", ["unserved by day at most 10%", "wait by day at most 1 h", "service level by day at least 30%"]
+)
+def test_closing_on_a_day_meets_no_target_by_day(target):
+    assert re.search(r'"Four days" misses the target .{,20} on Fridays', write_answer(run_office(), target))
