@@ -100,4 +100,4 @@
   zh: [腾出工时, 每年腾出工时（非现金节省）]
   figures: [freed_hours_per_year]
 - {en: [customers kept, kept (word of mouth's part)], zh: [留住的客户数, 留住（其中因口碑）], figures: [customers_kept]}
-- {en: [customers won, won (word of mouth's part)], zh: [新增的客户数, 新增（其中因口碑）], figures: [customers_won]}
+- {en: [customers won, newcomers who stay, won (word of mouth's part)], zh: [新增的客户数, 留下的新客户数, 新增（其中因口碑）], figures: [customers_won]}

@@ -97,7 +97,7 @@ def _describe_customers(part: str, gain: CustomerGain) -> Clause:
     if part == FROM_KEPT:
         template = _("{n} more customers stay") if gain.number > 0 else _("{n} more customers leave")
     else:
-        template = _("{n} more people join") if gain.number > 0 else _("{n} fewer people join")
+        template = _("{n} more newcomers stay") if gain.number > 0 else _("{n} fewer newcomers stay")
     text = template.format(n=f"{abs(gain.number):,}")
     is_heard = (gain.by_word_of_mouth or 0) / gain.number > 1 / 2
     return Clause(

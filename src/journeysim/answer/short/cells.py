@@ -215,3 +215,8 @@ def format_cell(row: Row, option: str) -> Cell:
         return Cell(_("other mix"), level)
     judgement = row.classify(option)
     return Cell(format_figure(row, level) + UNCERTAIN_MARK * (judgement == "uncertain"), level, judgement)
+
+
+def format_customers(count: float) -> str:
+    """Format a daily number of customers, with one significant digit if it is below one."""
+    return f"{count:,.0f}" if count >= 1 else f"{count:.1g}"

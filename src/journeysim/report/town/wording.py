@@ -74,13 +74,13 @@ def describe_flow(flow: int, *customers: int) -> str:
 def describe_gap(flow: int, gap: int) -> str:
     """Return how a flow under the option differs from the baseline's."""
     if not gap:
-        return _("just as many leave") if flow == LEAVE else _("just as many join")
+        return _("just as many leave") if flow == LEAVE else _("just as many stay")
     if flow == LEAVE:
         more = translate_plural("{n:,} more leaves", "{n:,} more leave", abs(gap))
         fewer = translate_plural("{n:,} fewer leaves", "{n:,} fewer leave", abs(gap))
     else:
-        more = translate_plural("{n:,} more joins", "{n:,} more join", abs(gap))
-        fewer = translate_plural("{n:,} fewer joins", "{n:,} fewer join", abs(gap))
+        more = translate_plural("{n:,} more newcomer stays", "{n:,} more newcomers stay", abs(gap))
+        fewer = translate_plural("{n:,} fewer newcomer stays", "{n:,} fewer newcomers stay", abs(gap))
     return (more if gap > 0 else fewer).format(n=abs(gap))
 
 
