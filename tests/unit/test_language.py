@@ -365,6 +365,7 @@ def test_chinese_does_not_call_every_success_a_sale() -> None:
         ("{:,} customers on {} typical days", [1001, 1], "1,001 customers on 1 typical day"),
         ("only {} days are open", [1], "only 1 day is open"),
         ("{} more people join", [1], "1 more person joins"),
+        ("{} more newcomers stay", [1], "1 more newcomer stays"),
         ("{} to {} days", [0.5, 1], "0.5 to 1 days"),
         ("found {} after {} rows", ["1 days", 2], "found 1 days after 2 rows"),
     ],

@@ -7,9 +7,9 @@ import re
 _COUNTED = re.compile(
     r"(?:(?P<before> (?:(?:more|fewer|other|typical|open|recorded|simulated|working|calendar|staff) )?)"
     r"(?P<noun>people|branches|(?:minute|hour|day|week|month|year|row|column|customer|employee|teller|visit"
-    r"|case|contact|shift|option|replication|simulation|assumption|departure|answer|ticket|tie)s)"
+    r"|case|contact|shift|option|replication|simulation|assumption|departure|answer|ticket|tie|newcomer)s)"
     r"|(?P<whole>\*? of 100))(?![\w'])"
-    r"(?P<verb> (?:are|were|have|do|join|name|repeat|give|get|end|finish|succeed|need|return)\b)?"
+    r"(?P<verb> (?:are|were|have|do|join|name|repeat|give|get|end|finish|succeed|need|return|stay|leave)\b)?"
 )
 _IRREGULAR = {
     "people": "person", "branches": "branch", " are": " is", " were": " was", " have": " has", " do": " does",

@@ -6,7 +6,7 @@ import yaml
 import journeysim
 from journeysim.answer.decision.changes import compare_definitions
 from journeysim.answer.decision.unfelt_times import iter_delays
-from journeysim.answer.estimates.lost_work import _compute_weekly_work
+from journeysim.answer.estimates.lost_work import _sum_planned_work
 from journeysim.answer.recommendation import list_map_warnings
 from journeysim.answer.wording.settings import describe_new_value, name_setting
 from journeysim.explore.delays import change_delays, list_delays
@@ -133,5 +133,5 @@ def test_planned_work_ignores_withdrawals_after_a_failure(load):
     scenarios = (
         load(sections=OUTCOMES, outcome="done", failure_rate=0.2, if_failed=[each]) for each in rules
     )
-    patient, impatient = (_compute_weekly_work(each.baseline_option.journey) for each in scenarios)
+    patient, _remaining, impatient = _sum_planned_work(*(each.baseline_option for each in scenarios))
     assert patient == impatient
