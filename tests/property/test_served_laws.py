@@ -13,6 +13,8 @@ from tests.support.market.money_laws import DESK, make_bank, run_bank
 
 from journeysim.answer import decide
 from journeysim.answer.short.answer import build_short_answer
+from journeysim.branch.metrics import Metric
+from journeysim.explore.verdict import judge_what_if
 
 FIRST_SEED = int(os.environ.get("JOURNEYSIM_VERDICT_SEED", "0"))
 SEEDS = range(FIRST_SEED, FIRST_SEED + 6)
@@ -78,6 +80,18 @@ def test_market_gives_the_number_too_if_a_target_chooses_to_serve_fewer():
     assert decide(result).option == "New"
     lost = result["Today"]["served_fraction"] - result["New"]["served_fraction"]
     assert read_fewer_served(result) == pytest.approx(lost * result["Today"]["visits_per_day"], abs=0.6)
+
+
+@pytest.mark.slow
+def test_live_page_recommends_serving_fewer_only_with_the_number():
+    result = run({"New": LOWER_DEMAND[3] | ONE_FEWER}, draw_bank(0, (0.2, 0.2)))
+    by_option = [
+        [[*map(Metric._make, each.select(Metric._fields).rows())] for each in own.partition_by("replication")]
+        for own in result.metrics.partition_by("option")
+    ]
+    words, count = judge_what_if(result.scenario, by_option).words, round(read_fewer_served(result))
+    assert words["en"] == f"Recommended, but it serves {count} fewer customers a day"
+    assert f"每天少服务 {count} 位客户" in words["zh"]
 
 
 def test_less_than_one_customer_a_day_is_stated_too():
