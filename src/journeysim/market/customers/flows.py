@@ -55,6 +55,11 @@ def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
     return merged
 
 
+def merge_branches(by_branch: FloatArray, segments: int) -> FloatArray:
+    """Add up a table whose second axis lists the segments once for each branch."""
+    return np.asarray(by_branch.reshape(len(by_branch), -1, segments, *by_branch.shape[2:]).sum(axis=1))
+
+
 @dataclass(frozen=True)
 class CustomerFlows:
     """The numbers of customers who move between banks in one month.
@@ -93,6 +98,11 @@ class CustomerFlows:
     def between_banks(self) -> FloatArray:
         """Number of moves from each bank (row) to each bank (column), shape (banks, banks)."""
         return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
+
+    def merge_branches(self, segments: int) -> CustomerFlows:
+        """Return the flows by segment, given those by branch and segment."""
+        tables = self.before, self.by_reason, self.to_bank
+        return CustomerFlows(*(merge_branches(table, segments) for table in tables))
 
     def rescale(self, customers: FloatArray) -> CustomerFlows:
         """Scale a month's customer flows to different numbers of customers.

@@ -10,14 +10,14 @@ applied anywhere else would be missing from the reported counts, which follow th
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
 from journeysim.branch.sampling.catchment import DrawCache
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import BankAttraction, WordArray, market_loops
-from journeysim.market.customers.flows import CustomerFlows, count_cells, find_cells
+from journeysim.market.customers.flows import CustomerFlows, count_cells, find_cells, merge_branches
 from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.bank_choice import BankChoiceSet, build_attraction, build_choice_inputs
@@ -80,6 +80,7 @@ class MonthEndMoves:
     # shape (cohorts, segments), future losses that the sampled moves remove by chance; see `risk_selection`
     removed_risk: FloatArray
     by_choice: FloatArray  # shape (cohorts, segments, choices), expected moves to our bank; see `newcomers`
+    by_branch: tuple[CustomerFlows, FloatArray]  # ``expected`` and ``removed_risk`` by branch and segment
     risk: FloatArray | None = None  # shape (our customers,), their probabilities of leaving, if asked for
 
 
@@ -95,10 +96,15 @@ class ChurnChoiceModel:
     attraction: BankAttraction
     choice_inputs: market_loops.ChoiceInputs
     interventions: market_loops.Interventions
+    branches: int = 1  # if several, the segments of the inputs are those of `PopulationLayout.group`
+
+    @property
+    def _segments(self) -> int:
+        return int(self.hazard_inputs.segments) // self.branches
 
     def compute_expected_flows(self) -> CustomerFlows:
         """Return the expected customer flows between banks in this month."""
-        return self._evaluate(None)[0]
+        return self._evaluate(None)[0].merge_branches(self._segments)
 
     def compute_probabilities(self, is_chosen: BoolArray | bool = True) -> MoveProbabilities:
         """Return the probabilities of churning and of choosing each bank, by default for every person."""
@@ -129,15 +135,18 @@ class ChurnChoiceModel:
         sampled = CustomerFlows(
             expected.before, np.zeros_like(expected.by_reason), np.zeros_like(expected.to_bank)
         )
-        cell = find_cells(state, self.is_retained, person)
+        cell = find_cells(state, self.is_retained, person)[0], self.hazard_inputs.segment[person]
         np.add.at(sampled.by_reason, (*cell, reason), moves.origin == OURS)
         np.add.at(sampled.to_bank, (*cell, moves.destination), 1.0)
-        mean_risk = sums.future_risk / np.maximum(expected.before, 1.0)
-        surplus = (sampled.by_reason - expected.by_reason).sum(axis=2)
-        risk = sums.our_churn.sum(axis=1) if with_risk else None
-        return MonthEndMoves(
-            moves, sampled, expected, sums.risk_surprise - mean_risk * surplus, sums.by_choice, risk
+        risks = sums.future_risk, sums.risk_surprise
+        by_branch = expected, _compute_removed_risk(expected, sampled, *risks)
+        expected, sampled = (each.merge_branches(self._segments) for each in (expected, sampled))
+        removed = _compute_removed_risk(
+            expected, sampled, *(merge_branches(each, self._segments) for each in risks)
         )
+        by_choice = merge_branches(sums.by_choice, self._segments)
+        risk = sums.our_churn.sum(axis=1) if with_risk else None
+        return MonthEndMoves(moves, sampled, expected, removed, by_choice, by_branch, risk)
 
     def _evaluate(
         self, u: FloatArray | None, *, by_choice: bool = False, with_risk: bool = False
@@ -200,6 +209,14 @@ class ChurnChoiceModel:
         }
 
 
+def _compute_removed_risk(
+    expected: CustomerFlows, sampled: CustomerFlows, future_risk: FloatArray, risk_surprise: FloatArray
+) -> FloatArray:
+    """Return `MonthEndMoves.removed_risk`, given the two sums of `MoveOutputs`."""
+    surplus = (sampled.by_reason - expected.by_reason).sum(axis=2)
+    return np.asarray(risk_surprise - future_risk / np.maximum(expected.before, 1.0) * surplus)
+
+
 def _draw_uniforms(
     streams: RandomStreams, stream: str, person: IntArray, tag: int | WordArray, month: int
 ) -> FloatArray:
@@ -232,7 +249,11 @@ def build_churn_choice_model(
     factor = find_custom_hazard_factor(option, state, contagion, attraction, month, streams)
     if effects is not None:
         factor = effects.hazard_factor if factor is None else factor * effects.hazard_factor
-    distance = None
+    distance, branches, grouped, calibration = None, 1, state, option.calibration.churn
+    if option.branch_counts is not None:
+        branches, grouped = len(option.layout.mix_factor), replace(state, segment=option.layout.group)
+        constants = np.tile(constants, branches)
+        calibration = replace(calibration, scale=np.tile(calibration.scale, branches))
     if penalties is not None:
         contagion, distance = contagion + penalties.sum(axis=0), option.distance
         constants = constants.copy()
@@ -241,7 +262,7 @@ def build_churn_choice_model(
         state,
         option.is_retained,
         banks,
-        build_hazard_inputs(state, contagion, option.calibration.churn, behaviour.churn),
+        build_hazard_inputs(grouped, contagion, calibration, behaviour.churn),
         attraction,
         build_choice_inputs(
             state,
@@ -253,6 +274,7 @@ def build_churn_choice_model(
             rating=option.public_reputation,
         ),
         build_interventions(factor, penalties, effects),
+        branches,
     )
 
 

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
 import numpy as np
 
 from journeysim.branch.sampling.catchment import Catchment
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, normal_quantile
 from journeysim.journey.checks.endings import compute_endings
+from journeysim.market.branch_means import compare_mixes
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import NOT_GIVEN, find_node_attributes
 from journeysim.market.parameters.behaviour import Behaviour
@@ -24,8 +26,14 @@ class PopulationLayout:
     segment: IntArray  # segment index
     nearest_branch: IntArray  # index of our nearest branch
     bank: IntArray  # index of the initial bank
+    mix_factor: FloatArray  # shape (branches, segments); see `compare_mixes`
     # shape (segments,), the customer mix that the maps' arrivals assume; None for the mix of ``segment``
     assumed_share: FloatArray | None = None
+
+    @cached_property
+    def group(self) -> IntArray:
+        """Each person's position in a list that has all segments for one branch after another."""
+        return np.asarray(self.nearest_branch * self.mix_factor.shape[1] + self.segment)
 
     def build_catchment(self, bank: Bank, number: int, branch: int, segments: int) -> Catchment:
         """Return the catchment of a branch: the people from whom its visitors are drawn.
@@ -43,6 +51,7 @@ class PopulationLayout:
         customers = bank.branches[branch].customers if bank.branches else int((self.bank == number).sum())
         share = np.bincount(self.segment, minlength=segments) / self.segment.size
         share = share if self.assumed_share is None else self.assumed_share
+        share = share * self.mix_factor[branch] if number == OURS else share
         excess = size / np.maximum(customers * share, 1e-12)
         is_only_branch = number == OURS and len(bank.branches) <= 1
         place = "" if is_only_branch else f"{bank.name}\0{get_branch_name(bank, branch)}\0"
@@ -58,9 +67,9 @@ def get_branch_name(bank: Bank, branch: int) -> str:
 def assign_population(market: Market, streams: RandomStreams) -> PopulationLayout:
     """Randomly assign each person a customer segment, a nearest branch and a bank.
 
-    The specified shares are met exactly, and every bank and catchment has the same segment mix. The order in
-    which the banks are listed does not matter. Segments and banks that the user's network specifies are
-    preserved, and the remaining people are assigned to make up the shares.
+    The specified shares are met exactly, every bank has the same segment mix, and each catchment that of its
+    branch. The order in which the banks are listed does not matter. Segments and banks that the user's
+    network specifies are preserved, and the remaining people are assigned to make up the shares.
     """
     by_name = sorted(range(len(market.banks)), key=lambda number: market.banks[number].name)
     people = market.people
@@ -71,17 +80,20 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
     segment = np.empty(people, dtype=np.int64)
     bank = np.empty(people, dtype=np.int64)
     nearest_branch = np.empty(people, dtype=np.int64)
-    parts = np.array([branch.customers for branch in market.banks[OURS].branches] or [1], dtype=np.float64)
+    sizes = np.array([branch.customers for branch in market.banks[OURS].branches] or [1], dtype=np.float64)
+    mix_factor = compare_mixes(market)
+    parts = (sizes[:, None] * mix_factor).T
     if (given := find_node_attributes(market)) is not None:
         segment, bank = given
         _fill_missing(segment, order, market.segment_share)
         # Spread the customers of each bank and each catchment evenly over the segments.
         order = order[np.argsort(segment[order], kind="stable")]
         _fill_missing(bank, order, np.array([each.share for each in market.banks]))
-        for number in np.unique(bank):
-            customers = order[bank[order] == number]
-            nearest_branch[customers] = _interleave(apportion(customers.size, parts))
-        return PopulationLayout(segment, nearest_branch, bank, market.segment_share)
+        mix = np.zeros_like(segment) if (mix_factor == 1).all() else segment
+        for number, s in np.unique([bank, mix], axis=1).T:
+            customers = order[(bank[order] == number) & (mix[order] == s)]
+            nearest_branch[customers] = _interleave(apportion(customers.size, parts[s]))
+        return PopulationLayout(segment, nearest_branch, bank, mix_factor, market.segment_share)
     start = 0
     for s, segment_size in enumerate(apportion(people, market.segment_share)):
         in_segment = order[start : start + segment_size]
@@ -92,9 +104,9 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
         for b, bank_size in zip(by_name, counts, strict=True):
             customers = in_segment[within : within + bank_size]
             bank[customers] = b
-            nearest_branch[customers] = np.repeat(np.arange(parts.size), apportion(bank_size, parts))
+            nearest_branch[customers] = np.repeat(np.arange(sizes.size), apportion(bank_size, parts[s]))
             within += bank_size
-    return PopulationLayout(segment, nearest_branch, bank)
+    return PopulationLayout(segment, nearest_branch, bank, mix_factor)
 
 
 def count_customers_and_visits(market: Market) -> tuple[IntArray, FloatArray]:

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from typing import Any
+
 import numpy as np
 
 from journeysim.market.case_mix import BEGUN, SERVED, price_cases
+from journeysim.market.customers.flows import merge_branches
+from journeysim.market.dynamics.branch_counts import BranchMonth
 from journeysim.market.money import NPV_MONTHS, CustomerLedger, divide_or_zero
 from journeysim.market.projection.option_changes import compute_visit_ratio
 from journeysim.market.projection.replication import Projection
@@ -13,31 +18,95 @@ from journeysim.market.retention.state_outlook import compute_state_margin_facto
 from journeysim.utils.units import FloatArray
 
 
-def build_ledger(projection: Projection) -> CustomerLedger:
-    """Build the monthly table of our bank's customer counts, requests served and profit margins."""
+def build_ledgers(projection: Projection) -> tuple[CustomerLedger, CustomerLedger]:
+    """Return the tables of an option and of its baseline, which have the same columns."""
+    pair = projection, projection.baseline or projection
+    has_branches = projection.option_state.branch_counts is not None
+    differ = has_branches and any(each.option_state.market.has_unequal_branches for each in pair)
+    own, usual = (
+        _add_branches(_build_ledger(each), each) if differ else _build_ledger(each) for each in pair
+    )
+    return own, usual
+
+
+def _build_ledger(projection: Projection) -> CustomerLedger:
+    """Build the monthly table of our bank's customer counts, requests served and margins by segment."""
     option, baseline = projection.option_state, projection.baseline or projection
     months = max(len(projection.months), NPV_MONTHS)
     customers, lost, acquired, retained = (
         _get_series(projection, metric) for metric in ("customers", "lost", "acquired", "retained")
     )
     own, usual = (CaseRates.stack(month.cases for month in each.months) for each in (projection, baseline))
-    ratio = np.broadcast_to(compute_visit_ratio(option), customers.shape)
-    begun = projection.baseline_cases[BEGUN] * ratio[:, None]
-    cases = _compute_usual_business(baseline) + price_cases(_compare_cases(own, usual, ratio), begun)
+    change = _compare_cases(own, usual, np.broadcast_to(compute_visit_ratio(option), customers.shape))
+    purchases, usual_purchases = map(_compute_segment_purchases, (projection, baseline))
     return CustomerLedger(
         margin=np.array([option.market.margins(month) for month in range(months)]),
         customers=customers,
         lost=lost,
         acquired=acquired,
-        # The cases are those of the customers at the start of the month.
-        cases=cases * divide_or_zero(customers + lost - acquired, customers),
+        cases=_value_cases(projection, change, customers, customers + lost - acquired),
         new_customers=option.new_customers,
-        purchase_factor=_compute_purchase_factor(projection)
-        / _compute_purchase_factor(baseline).mean(axis=0),
+        purchase_factor=purchases / usual_purchases.mean(axis=0),
         people=np.bincount(option.state.segment, minlength=len(option.market.segments)),
         state_factor=compute_state_margin_factor(projection, months),
         retained=retained,
     )
+
+
+def _add_branches(ledger: CustomerLedger, projection: Projection) -> CustomerLedger:
+    """Return a table by segment with the columns of our branches; see `CustomerLedger`."""
+    option, baseline = projection.option_state, projection.baseline or projection
+    branches, segments = option.layout.mix_factor.shape
+    counts = BranchMonth(*np.swapaxes([month.branch_customers for month in projection.months], 0, 1))
+    terms = [option.market.get_branch_terms(month) for month in range(len(ledger.margin))]
+    margins = np.array([each.margin for each in terms])
+    lowest = margins.min(axis=1)
+    purchases = _compute_branch_purchases(projection) / _compute_branch_purchases(baseline).mean(axis=0)
+    ledger = replace(ledger, margin=lowest, segments=segments)
+    if any(np.ptp(each.satisfied_sales_factor, axis=0).any() for each in terms):
+        total, customers = (merge_branches(counts.customers * each, segments) for each in (purchases, 1.0))
+        ledger = replace(ledger, purchase_factor=divide_or_zero(total, customers))
+    opening = counts.customers + counts.lost - counts.acquired
+    columns = counts._asdict() | {
+        "margin": (margins - lowest[:, None]).reshape(len(margins), -1),
+        "cases": _value_cases(projection, _compare_branch_cases(projection), counts.customers, opening),
+        "purchase_factor": purchases,
+        "people": np.bincount(option.layout.group, minlength=branches * segments),
+    }
+    if ledger.state_factor is not None:
+        columns["state_factor"] = np.tile(ledger.state_factor, branches)
+    joined: dict[str, Any] = {
+        name: np.hstack([getattr(ledger, name), each]) for name, each in columns.items()
+    }
+    return replace(ledger, **joined)
+
+
+def _value_cases(
+    projection: Projection, change: FloatArray, customers: FloatArray, opening: FloatArray
+) -> FloatArray:
+    """Return `CustomerLedger.cases` for groups of customers, given the ``change`` of `_compare_cases`.
+
+    The cases are those of the ``opening`` customers. Their limit applies to a segment's mean at all branches.
+    """
+    option = projection.option_state
+    branches = customers.shape[1] // len(option.market.segments)
+    begun = projection.baseline_cases[BEGUN] * np.atleast_2d(compute_visit_ratio(option))[:, None]
+    usual = np.tile(_compute_usual_business(projection.baseline or projection), branches)
+    return (usual + price_cases(change, np.tile(begun, branches))) * divide_or_zero(opening, customers)
+
+
+def _compare_branch_cases(projection: Projection) -> FloatArray:
+    """Return the result of `_compare_cases` for each branch and segment."""
+    option = projection.option_state
+    own, usual = (
+        CaseRates.stack(month.branch_cases for month in each.months if month.branch_cases)
+        for each in (projection, projection.baseline or projection)
+    )
+    shape = len(projection.months), len(option.market.segments)
+    ratios = [
+        np.broadcast_to(compute_visit_ratio(option, [each]), shape) for each in option.get_our_branches()
+    ]
+    return _compare_cases(own, usual, np.hstack(ratios))
 
 
 def _get_series(projection: Projection, metric: str) -> FloatArray:
@@ -64,7 +133,7 @@ def _compare_cases(own: CaseRates, usual: CaseRates, visit_ratio: FloatArray) ->
     return np.asarray(own.mix * (usual.present > 0)[:, None, None] - usual.mix * scale[:, None, None])
 
 
-def _compute_purchase_factor(projection: Projection) -> FloatArray:
+def _compute_segment_purchases(projection: Projection) -> FloatArray:
     """Return the factor by which customer satisfaction raises average purchases.
 
     The factor is 1 if nobody is satisfied. The shape is (months, segments).
@@ -72,3 +141,15 @@ def _compute_purchase_factor(projection: Projection) -> FloatArray:
     market, satisfied = projection.option_state.market, _get_series(projection, "satisfied_fraction")
     purchase_factor = np.array([market.bought_if_satisfied(month) for month in range(len(satisfied))])
     return np.asarray(1 + (purchase_factor - 1) * np.nan_to_num(satisfied))
+
+
+def _compute_branch_purchases(projection: Projection) -> FloatArray:
+    """Return the same factor by branch and segment."""
+    market, satisfied = (
+        projection.option_state.market,
+        [month.branch_satisfied for month in projection.months],
+    )
+    factors = [
+        market.get_branch_terms(month).satisfied_sales_factor.ravel() for month in range(len(satisfied))
+    ]
+    return np.asarray(1 + (np.array(factors) - 1) * np.array(satisfied))

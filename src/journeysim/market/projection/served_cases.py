@@ -39,11 +39,32 @@ def measure_segment_cases(option: OptionState, contacts: Visits) -> tuple[FloatA
     walk_ins = sum((each for branch in branches for each in branch.walk_ins), np.zeros((2, segments)))
     weight = _weigh_first_visits(served + unserved, walk_ins)
     undone, unbooked = sum(each.undone for each in branches), sum(each.unbooked for each in branches)
-    mix = sum((branch.case_mix for branch in branches), np.zeros((2, 2, segments)))
+    mix = np.zeros((2, 2, segments)) + sum(branch.case_mix for branch in branches)
     return (served - undone) * weight + unbooked, _compute_rates(state, state.segment, mix, weight, unbooked)
 
 
-def _weigh_first_visits(first_visits: IntArray, walk_ins: FloatArray) -> FloatArray:
+def measure_branch_cases(option: OptionState) -> CaseRates:
+    """Return the month's cases per customer of each `PopulationLayout.group`.
+
+    Where a branch also serves those of a closed one, they share its cases in proportion to their visits.
+    """
+    branches, group, shape = option.get_our_branches(), option.layout.group, option.layout.mix_factor.shape
+    first_visits = np.zeros(shape)
+    mix, unbooked, walk_ins = np.zeros((2, 2, *shape)), np.zeros(shape), np.zeros((2, *shape))
+    for number, branch in enumerate(branches):
+        contacts = branch.contacts
+        visits = np.bincount(group[contacts.person], contacts.begins, first_visits.size).reshape(shape)
+        share = divide_or_zero(visits, visits.sum(axis=0))
+        share[number] += ~visits.any(axis=0)
+        first_visits += visits
+        mix += (np.zeros((2, 2, 1)) + branch.case_mix)[:, :, None] * share
+        unbooked += branch.unbooked * share
+        walk_ins[:, number] = sum(branch.walk_ins)
+    weight = _weigh_first_visits(first_visits.ravel(), walk_ins.reshape(2, -1))
+    return _compute_rates(option.state, group, mix.reshape(2, 2, -1), weight, unbooked.ravel())
+
+
+def _weigh_first_visits(first_visits: IntArray | FloatArray, walk_ins: FloatArray) -> FloatArray:
     """Return the factor that scales each group's first visits to their expected number."""
     sampled, expected = walk_ins
     surplus = np.where(expected >= _MIN_EXPECTED_VISITS, sampled - expected, 0.0)
