@@ -201,6 +201,7 @@ def test_churn_by_tenure():
 def test_prices_and_distance():
     def find_factor(price=1.0, distance=0.0, has_closed=False):
         option = SimpleNamespace(behaviour=BEHAVIOUR, state=make_state([0]), has_closed=has_closed)
+        option.layout = SimpleNamespace(group=[0])
         option.log_price_ratio, option.distance = np.log([price]), np.array([distance])
         return exp(OptionState.compute_churn_penalties(option).sum())
 

@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 MONDAYS = {"hours": {"mon": "09:00-13:00"}}
 MARKET = {"customers": 200, "months": 3, "warm_up_months": 1}
 RISE = {"margin_per_year": 330}
+STATE = {"entering_per_year": 0.2, "initial_share": 0, "margin_factor": 0.8}
 TWINS = {"Plain": RISE, "Dated": {"set": RISE, "period": {"from": "2027-01-01"}}}
 
 
@@ -66,15 +67,25 @@ def test_processes_are_known_by_their_names(twins, names):
     assert list_simulated(run) == ["Plain", "Dated"]
 
 
-def test_only_unequal_branches_are_said_to_use_a_mean():
-    market = {"months": 2, "warm_up_months": 1, "branches": {name: {"customers": 200} for name in "AB"}}
-    equal, unequal = (
-        run_bank({"Rise": rise}, MONDAYS, market) for rise in (RISE, {"branches.B.margin_per_year": 330})
-    )
-    assert "cannot tell whose customers are worth more" in read(unequal)
-    assert "worth more" not in read(equal)
+def run_branches(changes, customers=200, **keys):
+    market = {"months": 2, "warm_up_months": 1, "branches": {name: {"customers": customers} for name in "AB"}}
+    return run_bank({"Rise": changes}, MONDAYS, market | keys)
+
+
+def test_only_what_is_still_a_mean_over_branches_is_said_to_be():
+    at_one, upset = {"branches.B.margin_per_year": 330}, {"upset": STATE}
+    assert "mean" not in read(run_branches(at_one))
+    assert "mean" not in read(run_branches(RISE, customers=50, states=upset))
+    assert "lower the value of each is a mean over all branches" in read(run_branches(at_one, customers=50))
+    assert "states on it is a mean over all branches" in read(run_branches(at_one, states=upset))
+
+
+def test_a_run_that_averaged_the_margins_still_says_so():
+    card = get_scorecard(run_branches({"branches.B.margin_per_year": 330}))
+    with mock.patch.object(npv_basis, "_BY_BRANCH_SINCE", 10**6):
+        assert [each.kind for each in npv_basis.find_unequal_branches(card)] == ["unequal_branches"]
     with pretend_older():
-        assert not [*npv_basis.find_unequal_branches(get_scorecard(unequal))]
+        assert not [*npv_basis.find_unequal_branches(card)]
 
 
 @pytest.mark.usefixtures("once_without_long_horizon")

@@ -134,11 +134,8 @@ def _sum_margins(
 
 def _compute_monthly_churn(projection: Projection) -> FloatArray:
     """Return the monthly churn rate of the initial customers, shape (simulated months, segments)."""
-    segments = projection.option_state.market.segments
-    after = np.array(
-        [[month.values["segment", name, "retained"] for name in segments] for month in projection.months]
-    )
-    before = np.vstack([projection.option_state.initial_customers, after[:-1]])
+    retained = projection.count_retained()
+    before, after = retained[:-1], retained[1:]
     return np.asarray(1 - np.divide(after, before, out=np.zeros_like(after), where=before > 0))
 
 
