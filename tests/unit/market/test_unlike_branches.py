@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from math import nan
 from typing import Any
 
@@ -170,6 +171,15 @@ def test_customers_go_to_the_nearest_branch_that_the_answer_names():
     assert visits == pytest.approx([0, 400, 400 + 320], rel=0.05)
     assert "Of these, 640 go to C," in found.answers["Other"]
     assert "Of these, 640 come at another time and 160 stay away" in found.answers["Brief"]
+
+
+@pytest.mark.slow
+def test_short_answer_names_the_receiver_of_each_closure():
+    branches = {name: {"customers": 1000, "journey": BRANCH} for name in "ABC"}
+    options = {"Today": {}, "One": {"set": CLOSE_A}, "Two": {"set": {"branches.B.arrivals.volume_factor": 0}}}
+    market = {"customers": 3000, "months": 1, "branches": branches}
+    found = run(make_scenario(options, market, parameter_sampling="central"), jobs=1, steps=False)
+    assert sorted(re.findall(r"go to (\w)\b", " ".join(str(found).split()))) == ["B", "C"]
 
 
 @pytest.mark.slow
