@@ -29,10 +29,19 @@ def draw_office():
     return office(random.Random(0))[0]["journey"]
 
 
+def draw_office_without_files():
+    journey = draw_office()
+    del journey["touchpoints"]["check"], journey["touchpoints"]["survey"], journey["outcomes"]
+    del journey["touchpoints"]["advice"]["next"]
+    return journey
+
+
 @cache
 def run_office(has_market=False):
     options = {"Today": {}, "Four days": {"hours.fri": "closed"}}
-    return simulate(draw_office(), options=options, **MARKET if has_market else {"days": 15})
+    if has_market:  # in which files would need a simulation of three years
+        return simulate(draw_office_without_files(), options=options, **MARKET)
+    return simulate(draw_office(), options=options, days=15)
 
 
 def answer(run, word, ending="", option="Today"):
@@ -80,10 +89,7 @@ def test_shares_of_staff_hours_leave_out_machines():
 
 
 def test_the_costs_of_the_steps_are_that_of_all_visits():
-    journey = draw_office()
-    del journey["touchpoints"]["check"], journey["touchpoints"]["survey"], journey["outcomes"]
-    del journey["touchpoints"]["advice"]["next"]
-    run = simulate(journey, days=5)
+    run = simulate(draw_office_without_files(), days=5)
     costs, visits = (answer(run, word, "by step") for word in ("cost per visit", "visits"))
     assert [*check_step_costs(costs, visits)] == []
     kiosk = costs.parts["kiosk"]["value"] * visits.parts["kiosk"]["value"]
