@@ -43,9 +43,9 @@ def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
     one_month = SCENARIOS[name].replace("months: 12}", "months: 1, warm_up_months: 1}")
     one_month = one_month.replace("months: 12\n", "months: 1\n  warm_up_months: 1\n")
     metric = "days_to_success_mean" if "outcomes:" in one_month else "wait_mean_min"
-    metrics = run(parse_scenario(one_month, name, ROOT), replications=2, jobs=1, steps=False).metrics.filter(
-        metric=metric, **({"scope": "all"} if name in OF_BRANCHES else {})
-    )
+    found = run(parse_scenario(one_month, name, ROOT), replications=2, jobs=1, steps=False)
+    metrics = found.metrics.filter(metric=metric, **({"scope": "all"} if name in OF_BRANCHES else {}))
+    assert 'among "customers"' not in str(found)  # an only segment would repeat the rows of the branches
     today, *options = (each["value"].mean() for each in metrics.partition_by("option"))
     assert max(options) < today
 
