@@ -1,10 +1,17 @@
-"""Branches enter a bank's money by their customers, whatever their order."""
+"""A customer is worth what their own branch earns, whatever the order of the branches."""
 
 from __future__ import annotations
 
+from functools import cache
+
+import numpy as np
 import pytest
 from tests.support.market.money_laws import BRANCH, DESK, make_bank, measure_npv_gain, run_bank
 
+from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.market.customers.state import OURS
+from journeysim.market.dynamics.people import assign_population
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search.ranking import earns_money
 from journeysim.utils.files import to_yaml
@@ -124,3 +131,72 @@ def test_the_hint_on_sales_keeps_the_differences_between_branches():
     assert f"{key}: +10.0%" in str(result.recommendation)
     _, dearer, hinted = (option.market.margins() for option in result.scenario.options)
     assert hinted == pytest.approx(dearer)
+
+
+CHANGES = {
+    "Teller": {"branches.A.staff.tellers.count": 3, "branches.A.staff.tellers.cost_per_hour": 10 / 3},
+    "Dearer": {"branches.A.margin_per_year": "+10%"},
+}
+CLOSED = {"Closed": {"branches.A.arrivals.volume_factor": 0}}
+
+
+@cache
+def run_with_margin(margin, order="AB"):
+    """Branch B earns 300 a customer, and has tellers to spare. Nobody talks, so A's changes stay at A."""
+    market = make_market(order) | {"word_of_mouth": {"model": "none"}}
+    both = {"branches.A.margin_per_year": margin, "branches.B.staff.tellers.count": 6}
+    return run_bank(CHANGES | CLOSED, {"patience": "3 min"}, market, set=both)
+
+
+def measure_gain(result, option, metric):
+    return result[option][metric] - result["Today"][metric]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("option", CHANGES)
+@pytest.mark.parametrize("margin", [100, 900])
+def test_a_change_earns_in_proportion_to_its_branchs_margin(option, margin):
+    for metric in ("npv_3_years", "margin_per_year", "npv_from_kept"):
+        found, at_300 = (measure_gain(run_with_margin(each), option, metric) for each in (margin, 300))
+        assert found == pytest.approx(at_300 * margin / 300, rel=0.1), metric
+
+
+@pytest.mark.slow
+def test_a_tellers_lasting_value_is_in_proportion_too():
+    for metric in ("customer_lifetime_value", "npv_with_terminal_value"):
+        poor, at_300, rich = (
+            measure_gain(run_with_margin(each), "Teller", metric) for each in (100, 300, 900)
+        )
+        assert poor == pytest.approx(at_300 / 3, rel=0.1), metric
+        # Equal branches share one churn rate for life, which flatters the mending of the worse one.
+        assert 2.5 < rich / at_300 < 3.3, metric
+
+
+@pytest.mark.slow
+def test_the_order_of_unequal_branches_changes_no_gain():
+    for option in CHANGES:
+        first, second = (measure_npv_gain(run_with_margin(900, order), option) for order in ORDERS)
+        assert first == pytest.approx(second, rel=0.1)
+
+
+@pytest.mark.slow
+def test_customers_of_a_closed_branch_keep_their_margin():
+    poor, rich = (run_with_margin(margin)["Closed"]["margin_per_year"] for margin in (100, 900))
+    # Nearly all of the 400 stay in the first half year, and they are served no worse at B.
+    assert rich - poor == pytest.approx(400 * 800, rel=0.1)
+
+
+@pytest.mark.slow
+def test_customers_react_to_the_price_of_their_own_branch():
+    # The mean price stays at 300, so nobody would react to it.
+    opposed = {"branches.A.margin_per_year": 480, "branches.B.margin_per_year": 180}
+    result = run_bank({"Opposed": opposed, "All": {"margin_per_year": 480}}, market=make_market())
+    at_a, everywhere = (option.by("reason")["price"]["lost"].mean for option in result.options[1:])
+    assert at_a == pytest.approx(0.4 * everywhere, rel=0.25)
+    assert get_scorecard(result).compute_max_price_rise(result.options[1]) == pytest.approx(0.6)
+
+
+def test_each_branchs_customers_have_its_own_mix():
+    (market,) = list_markets({}, SEGMENTS, make_market(), set=RICH_A)
+    layout = assign_population(market, RandomStreams(0, 0))
+    assert np.bincount(layout.group[layout.bank == OURS]) == pytest.approx([200, 200, 30, 570], abs=1)

@@ -74,15 +74,15 @@ def run_branches(changes, customers=200, **keys):
 
 def test_only_what_is_still_a_mean_over_branches_is_said_to_be():
     at_one, upset = {"branches.B.margin_per_year": 330}, {"upset": STATE}
-    assert "mean" not in read(run_branches(at_one))
-    assert "mean" not in read(run_branches(RISE, customers=50, states=upset))
+    assert not [*npv_basis.find_unequal_branches(get_scorecard(run_branches(at_one)))]
+    assert "a mean over" not in read(run_branches(RISE, customers=50, states=upset))
     assert "lower the value of each is a mean over all branches" in read(run_branches(at_one, customers=50))
     assert "states on it is a mean over all branches" in read(run_branches(at_one, states=upset))
 
 
 def test_a_run_that_averaged_the_margins_still_says_so():
     card = get_scorecard(run_branches({"branches.B.margin_per_year": 330}))
-    with mock.patch.object(npv_basis, "_BY_BRANCH_SINCE", 10**6):
+    with mock.patch.object(npv_basis, "_is_older", lambda _, version=0: version > 32):
         assert [each.kind for each in npv_basis.find_unequal_branches(card)] == ["unequal_branches"]
     with pretend_older():
         assert not [*npv_basis.find_unequal_branches(card)]

@@ -12,7 +12,7 @@ from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
 from journeysim.market.customers.flows import CustomerFlows
 from journeysim.market.dynamics.risk_selection import RISK_FADING, add_losses, compute_due_losses
-from journeysim.market.projection import month, records
+from journeysim.market.projection import month, records, served_cases
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 
@@ -103,7 +103,7 @@ def test_visit_correction_keeps_the_mean_and_reduces_the_noise(monkeypatch):
         return cases / customers
 
     corrected = prepare_simulation(measure_cases, 3, range(20))()
-    monkeypatch.setattr(records, "_MIN_EXPECTED_VISITS", np.inf)
+    monkeypatch.setattr(served_cases, "_MIN_EXPECTED_VISITS", np.inf)
     uncorrected = prepare_simulation(measure_cases, 3, range(20))()
     assert_same_mean(corrected, uncorrected)
     assert corrected[:, 0].std() < uncorrected[:, 0].std()
