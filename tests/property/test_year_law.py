@@ -1,6 +1,7 @@
 """A short run's yearly costs and income are those of a simulated year, or it says that they may not be.
 
-They must agree within 10% or chance, on random maps with holidays, peaks, dated options and backlogs.
+They must agree within 10% or chance, on random maps with holidays, peaks, dated options and backlogs. And a
+line that does not concern the simulated days changes no yearly figure by more than 2% beyond its own share.
 `JOURNEYSIM_YEAR_TRIALS` sets the number of trials, and `JOURNEYSIM_YEAR_SEED` the seed. A trial depends only
 on the seed and its number, so `-k` repeats it.
 """
@@ -14,6 +15,7 @@ from statistics import fmean, stdev
 import pytest
 
 import journeysim
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.scenario.typical_days import count_days_to_simulate, has_untypical_days
 from journeysim.utils.files import to_yaml
@@ -167,3 +169,61 @@ def check_against_a_year(data):
 def test_most_runs_need_no_note():
     scenarios = [parse_scenario(to_yaml(draw_scenario(f"0/{number}"))) for number in range(20)]
     assert fmean(map(has_untypical_days, scenarios)) < 0.5
+
+
+FAR_DATE = "2027-11-17"
+UNRELATED_LINES = {
+    "closed date": {"closed": [FAR_DATE]},
+    "closed date in the map": {"set": {f"hours.{FAR_DATE}": "closed"}},
+    "closed date in another year": {"closed": ["2029-03-07"]},
+    "short day": {"set": {f"hours.{FAR_DATE}": "09:00-12:00"}},
+    "quiet day": {"set": {"arrivals.day_factor": {FAR_DATE: 0.9}}},
+    "absence": {"set": {"staff.tellers.absent": {FAR_DATE: 1}}},
+    "country": {"set": {"country": "DE"}},
+}
+OWN_SHARE = 1 / 261
+"""The weight of `FAR_DATE`, a Wednesday, in any figure."""
+
+
+def draw_weekly_scenario(seed):
+    """Return a scenario without any date, whose run may end in mid-week."""
+    random = Random(seed)
+    journey = draw_journey(random, date(2027, 1, 4))
+    journey.pop("country", None)
+    journey["staff"]["tellers"].pop("absent", None)
+    journey["arrivals"].pop("day_factor", None)
+    journey["hours"] = {"mon-fri": HOURS} | random.choice([{}, {"sat": "09:00-11:00"}])
+    journey["outcomes"]["signed"]["value"] = 100
+    if (decide := journey["touchpoints"].get("decide")) and random.random() < 0.5:
+        del decide["starting_backlog"]
+        minutes = 0.98 * 60 / journey["arrivals"]["per_hour"]
+        decide["service_time"] = {"exponential": {"mean": f"{minutes:.1f} min"}}
+    changes = draw_changes(random, journey, random.choice(["mon", "fri"]))
+    return {
+        "scenario": "Weeks",
+        "start_date": "2027-01-04",
+        "days": random.choice([3, 7, 10, 20]),
+        "replications": 3,
+        "journey": journey,
+        "options": {"Today": {}, "Plan": {"set": changes}},
+    }
+
+
+def read_yearly_figures(data):
+    """Return the unrounded amounts of a year: both options' outcomes, and what the plan costs and earns."""
+    card = get_scorecard(journeysim.run(parse_scenario(to_yaml(data)), jobs=1, steps=False))
+    today, plan = (each.metrics["value_per_day"].mean * card.year.days for each in card.year.options.values())
+    extra_cost = card.compute_running_cost(card.others[0])
+    return today, plan - today, card.compute_total_cost(card.baseline) * card.periods_per_year, extra_cost
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", range(2 * TRIALS), ids="{:04}".format)
+def test_an_unrelated_line_changes_no_yearly_figure(number):
+    data = draw_weekly_scenario(f"{SEED}/{number}")
+    name, line = [*UNRELATED_LINES.items()][number % len(UNRELATED_LINES)]
+    if "hours" in (changes := data["options"]["Plan"]["set"]):  # which would replace a line about the hours
+        changes |= {f"hours.{days}": hours for days, hours in changes.pop("hours").items()}
+    # Both runs have the same customers, so chance plays no part.
+    before, after = read_yearly_figures(data), read_yearly_figures(data | line)
+    assert after == pytest.approx(before, rel=0.02 + OWN_SHARE, abs=1), (name, to_yaml(data))

@@ -188,7 +188,9 @@ def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
             continue
         outlasts_run = age_days * busy / (1 - busy) > days[-1].number
         earns = age_days > _SLIGHT_BACKLOG_DAYS and any(each.value for each in journey.outcomes.values())
-        if (earns and outlasts_run) or any(can_lapse(journey, need) for need in journey.needs):
+        # The factor allows for the case's other steps, and for chance.
+        lapses = any(can_lapse(journey, need, 2 * age_days) for need in journey.needs)
+        if lapses or (earns and outlasts_run):
             return True
     return False
 

@@ -143,7 +143,13 @@ def test_a_journey_opens_with_its_weakest_steps_and_drop_outs_keep_no_promise():
     assert run["Today"]["closed_in_time_fraction"] > 0.4
     table = read_table(run)
     assert table["successes within the promised time"] == ("0.0%",)
-    assert table["successful cases a year"] == (f"{run['Today']['successes_per_day'] * 5 * 365.25 / 7:,.0f}",)
+    today = run["Today"]
+    successes = (
+        today["successes_per_day"] + today["open_cases_growth_per_day"] * today["later_success_fraction"]
+    )
+    assert float(table["successful cases a year"][0].replace(",", "")) == pytest.approx(
+        successes * 261, abs=2
+    )
     assert '"exam" is 14.0 days' in read_verdict(run.ask("time by step"))
 
 

@@ -11,6 +11,7 @@ from tests.support.answers import explain_choice
 
 import journeysim
 from journeysim.answer import build_headline_table, decide
+from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.cli.texts.answer import format_answer
 from journeysim.errors import InputError
@@ -212,7 +213,8 @@ def test_select_uses_the_net_result_of_the_answer():
     assert result.best == "Few drop out"
     today, best = result.candidates
     card = Scorecard(simulate(scenario, best.replications))
-    assert best.mean - today.mean == pytest.approx(card.get_effect(card.others[0], metric).gain)
+    effect = card.get_year_effect(card.others[0], MetricKey("all", "", metric))
+    assert best.mean - today.mean == pytest.approx(effect.gain)
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ from journeysim.scenario.typical_days import has_untypical_days
 TWO_WEEKS = [4, 5, 6, 7, 8, 11, 12, 13, 14, 15]
 
 
-def load(folder, days, on="mon", closed=()):
+def load(folder, days, change=None, closed=()):
     log = folder / "log.csv"
     log.write_text("arrived\n" + "".join(f"2027-01-{day:02} 10:00\n" for day in days), encoding="utf-8")
     journey = {
@@ -24,7 +24,7 @@ def load(folder, days, on="mon", closed=()):
         "staff": {"tellers": {"count": 1, "cost_per_hour": 30}},
         "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min"}},
     }
-    options = {"Today": {}, "More": {"set": {"staff.tellers.more": {on: 1}}}}
+    options = {"Today": {}, "More": {"set": change or {"staff.tellers.count": 2}}}
     data = {"scenario": "Log", "replications": 2, "journey": journey, "options": options}
     (folder / "s.yaml").write_text(json.dumps(data), encoding="utf-8")
     return load_scenario(folder / "s.yaml")
@@ -42,16 +42,38 @@ def test_a_gap_in_the_log_does_not_recur_all_year(tmp_path, days, closed, expect
     assert round(count_open_days_per_year(load(tmp_path, days, closed=closed).baseline_option)) == expected
 
 
-@pytest.mark.parametrize(
-    ("more_days", "on", "expected"),
-    [([], "mon", False), ([18], "mon", True), ([18], "mon-fri", False), ([], "2027-01-12", True)],
-)
-def test_an_option_must_act_on_its_share_of_the_log(tmp_path, more_days, on, expected):
-    assert has_untypical_days(load(tmp_path, TWO_WEEKS + more_days, on)) == expected
+def read_cost(scenario):
+    rows = journeysim.run(scenario, jobs=1).recommendation["rows"]
+    costs = (row["cells"][-1] for row in rows if row["metric"] == "extra_cost_per_year")
+    return next(costs, {}).get("value")
 
 
 @pytest.mark.slow
-def test_the_answer_admits_a_part_week(tmp_path):
-    answer = " ".join(str(journeysim.run(load(tmp_path, [*TWO_WEEKS, 18]), jobs=1)).split())
+@pytest.mark.parametrize(
+    ("days", "more", "shifts"),
+    [
+        ([*TWO_WEEKS, 18], {"mon": 1}, 52.2),
+        ([*TWO_WEEKS, 18], {"mon": 3, "fri": 1}, 4 * 52.2),
+        ([*TWO_WEEKS, 18], {"mon-fri": 1}, 261),
+        (TWO_WEEKS[:3], {"mon": 1}, 52.2),
+        (TWO_WEEKS, {"2027-01-12": 1}, 1),
+        (TWO_WEEKS, {"2027-01-14..2027-01-20": 1}, 5),
+    ],
+)
+def test_an_option_costs_its_shifts_in_the_year(tmp_path, days, more, shifts):
+    scenario = load(tmp_path, days, {"staff.tellers.more": more})
+    assert read_cost(scenario) == pytest.approx(shifts * 4 * 30, rel=0.01)
+    assert not has_untypical_days(scenario)
+
+
+@pytest.mark.slow
+def test_dates_after_the_log_do_not_cost_nothing(tmp_path):
+    assert read_cost(load(tmp_path, TWO_WEEKS, {"staff.tellers.more": {"2027-06-01": 1}})) is None
+
+
+@pytest.mark.slow
+def test_the_answer_admits_a_part_week_beside_a_lasting_change(tmp_path):
+    change = {"staff.tellers.more": {"mon": 1}, "touchpoints.counter.service_time": "4 min"}
+    answer = " ".join(str(journeysim.run(load(tmp_path, [*TWO_WEEKS, 18], change), jobs=1)).split())
     assert "The log has too many or too few of the days" in answer
     assert "write days:" not in answer

@@ -9,12 +9,14 @@ import pytest
 from python_calamine import CalamineWorkbook
 
 import journeysim
+from journeysim.answer.estimates.net_benefit import get_merits
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.short.accounts import build_account
 from journeysim.branch.metrics import Metric
 from journeysim.explore.verdict import judge_what_if
 from journeysim.report.html.chain_money import _get_annual
 from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.typical_days import has_untypical_days
 from journeysim.search import best
 from journeysim.search.budget import _compute_extra_cost
 
@@ -38,7 +40,7 @@ NOTE = "Daily figures describe the simulated days"
 def load(journey, *options, **settings):
     named = {"Today": {}} | dict(zip("AB", options, strict=False))
     data = {"scenario": "Year", "replications": 6, "days": 10, "journey": journey, "options": named}
-    return parse_scenario(json.dumps(data | settings))
+    return parse_scenario(json.dumps({key: each for key, each in (data | settings).items() if each}))
 
 
 def run(*args, **settings):
@@ -122,10 +124,13 @@ def test_entered_costs_count_in_full_beside_a_dated_change():
 
 @pytest.mark.slow
 def test_a_dated_option_does_not_move_the_others():
-    result = run(SIGNING | {"arrivals": "2 per hour"}, SOONER, DECEMBER, start_date="2027-12-01")
-    card = get_scorecard(result)
-    for option in card.options[:2]:
-        assert card.year.options[option.name].metrics["value_per_day"] == option.metrics["value_per_day"]
+    journey = SIGNING | {"arrivals": "2 per hour"}
+    alone, beside = (
+        get_scorecard(run(journey, *options, start_date="2027-12-01")).year.options
+        for options in ([SOONER], [SOONER, DECEMBER])
+    )
+    for name, option in alone.items():
+        assert beside[name].metrics["value_per_day"] == option.metrics["value_per_day"]
 
 
 @pytest.mark.parametrize(("applicants", "income"), [(6, 0), (10, 2 * 261 * 500)])
@@ -223,3 +228,140 @@ def test_answer_says_what_a_growing_backlog_distorts(delayed, clerks, is_noted):
     usual, asked = (" ".join(str(each).split()) for each in (result, result.ask("cases never served")))
     assert ("can be far off" in usual) == is_noted
     assert ("far too high" in asked) == (clerks == 1)
+
+
+def build_office(arrivals, minutes, patience=None, **decide):
+    """Return a map whose one clerk decides files worth 500 each, for 40 an hour."""
+    file = {"without_customer": True, "lane": "back", "served_by": "clerks", "outcome": "signed"}
+    rule = {"to": "decide"} | ({"patience": patience} if patience else {})
+    return SIGNING | {
+        "arrivals": arrivals,
+        "staff": SIGNING["staff"] | {"clerks": {"count": 1, "cost_per_hour": 40}},
+        "touchpoints": {"apply": STEP | {"next": rule}, "decide": file | {"service_time": minutes} | decide},
+    }
+
+
+def read_rows(result):
+    return {row["metric"]: row["cells"][-1]["value"] for row in result.recommendation["rows"]}
+
+
+CLERK = {"staff.clerks.count": 2}
+OLD_FILES = build_office({"appointments": {"per_day": 8}}, {"constant": "1 h"}, starting_backlog=100)
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(1, 5))
+def test_a_clerk_who_just_copes_needs_no_help(seed):
+    result = run(build_office("1 per hour", "59 min"), CLERK, days=20, replications=5, seed=seed)
+    assert get_account(result).net_gain == pytest.approx(-261 * 8 * 40, rel=0.001)
+    assert result.recommendation["option"] is None
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+def test_old_files_earn_once_and_a_third_is_in_the_score(tmp_path):
+    result = journeysim.run(load(OLD_FILES, CLERK, days=20, replications=4), jobs=1, out=tmp_path)
+    rows, card = read_rows(result), get_scorecard(result)
+    assert rows["one_off_value"] == pytest.approx(100 * 500, rel=0.05)
+    assert "extra_value_per_year" not in rows
+    merits = get_merits(card, card.others[0])
+    assert merits.score(0).difference == pytest.approx(rows["one_off_value"] / 3 - 261 * 8 * 40, rel=0.01)
+    before, after = (_get_annual(card, each, "net_value_per_day") for each in card.options)
+    assert after - before == pytest.approx(merits.score(0).difference, rel=0.01)
+    assert "one-off value gained" in str(result)
+    assert " once" in " ".join(result.recommendation["sentences"])
+    assert journeysim.open_run(result.folder).recommendation == result.recommendation
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+def test_an_option_without_the_old_files_does_not_lose_their_value():
+    journey = OLD_FILES | {"arrivals": {"appointments": {"per_day": 4}}}
+    assert not get_account(run(journey, {"touchpoints.decide.starting_backlog": 0})).one_off_value
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(
+    ("minutes", "patience", "settings", "is_untypical"),
+    [
+        (30, "5-30 days", {"days": 60}, True),
+        (30, "5-30 days", {"days": 261}, False),
+        (30, "5-30 days", {"days": None, "market": {"customers": 2000, "months": 3}}, True),
+        (30, "5-30 days", {"days": None, "market": {"customers": 2000, "months": 12}}, False),
+        (30, None, {"days": 5}, True),
+        (30, None, {"days": 20}, False),  # 8 spare files a day clear the backlog in 10 days
+        (200, "5-30 days", {"days": 20}, False),  # even two clerks stay overloaded
+    ],
+)
+def test_a_passing_backlog_makes_a_short_run_untypical(minutes, patience, settings, is_untypical):
+    journey = build_office("1 per hour", f"{minutes} min", patience, starting_backlog=80)
+    assert has_untypical_days(load(journey, CLERK, **settings)) is is_untypical
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(("days", "is_untypical"), [(12, True), (60, False)])
+def test_so_does_a_deadline_that_the_old_files_can_reach(days, is_untypical):
+    journey = build_office("1 per hour", "30 min", starting_backlog=80)
+    journey["outcomes"] = journey["outcomes"] | {"expired": {"kind": "loss"}}
+    deadline = {"after": f"{days} days", "outcome": "expired"}
+    journey["needs"] = {"loan": {"share": 1, "start": "apply", "deadline": deadline}}
+    assert has_untypical_days(load(journey, CLERK, days=20)) is is_untypical
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+def test_a_market_counts_cases_brought_forward_once_and_saturdays_every_year():
+    journey = SIGNING | {"hours": {"mon": "09:00-17:00"}, "arrivals": "5 per hour"}
+    journey["touchpoints"] = SIGNING["touchpoints"] | {
+        "apply": STEP | {"next": {"to": "sign", "after": "35 days"}}
+    }
+    week = SOONER | {"set": {"touchpoints.apply.next.sign.after": "7 days"}}
+    saturdays = {"hours": {"mon, sat": "09:00-17:00"}}
+    market = {"customers": 1500, "months": 4}
+    result = run(journey, week, saturdays, days=None, replications=3, market=market)
+    card = get_scorecard(result)
+    sooner, longer = (build_account(card, each) for each in card.others)
+    four_weeks = 4 * 40 * 500
+    assert sooner.one_off_value == pytest.approx(four_weeks, rel=0.15)
+    assert abs(sooner.income + sooner.unclear_income) < 0.2 * four_weeks
+    assert longer.income == pytest.approx(52 * 40 * 500, rel=0.15)
+    before, after, _saturdays = result.ask("profit").recommendation["rows"][0]["cells"]
+    assert after["value"] - before["value"] == pytest.approx(-50_000, abs=0.2 * four_weeks)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("days", "change", "shifts"),
+    [
+        (7, {"staff.tellers.more": {"mon": 1}}, 52.2),
+        (7, {"staff.tellers.more": {"mon": 2, "thu": 1}}, 3 * 52.2),
+        (6, {"staff.tellers.more": {"mon": 1}, "touchpoints.sign.service_time": "2 min"}, 52.2),
+        (3, {"staff.tellers.more": {"fri": 1}}, 52.2),
+        (10, DECEMBER, 23),
+    ],
+)
+def test_an_option_costs_its_shifts_in_the_year(days, change, shifts):
+    result = run(SIGNING, change, days=days, replications=2)
+    assert read_rows(result)["extra_cost_per_year"] == pytest.approx(shifts * 8 * 30, rel=0.005)
+
+
+@pytest.mark.slow
+def test_mondays_earn_as_often_as_they_occur():
+    journey = SIGNING | {"arrivals": "4 per hour", "touchpoints": {"sign": STEP | {"outcome": "signed"}}}
+    result = run(journey, {"arrivals.day_factor": {"mon": 2}}, days=6, replications=20)
+    assert get_account(result).income == pytest.approx(52 * 32 * 500, rel=0.1)
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "settings"),
+    [
+        ({"staff.tellers.more": {"2029-12-03": 1}}, {}),
+        (DECEMBER, {"days": None, "market": {"customers": 500, "months": 2}}),
+    ],
+)
+def test_dates_beyond_the_year_or_the_months_have_no_cost_rather_than_none(change, settings):
+    journey = SIGNING | {"arrivals": "1 per hour", "touchpoints": {"sign": STEP | {"outcome": "signed"}}}
+    assert "extra_cost_per_year" not in read_rows(run(journey, change, replications=2, **settings))
