@@ -1,12 +1,14 @@
 """The expected customers of a bank with several branches, by the branch near which they live.
 
 They follow a Markov chain like that of `flows`, whose columns are those of `PopulationLayout.group`. The
-baseline cannot know whether an option will make its branches differ, so they are always counted.
+baseline cannot know whether an option will make its branches differ, so the moves are always kept, but
+the chain is followed only on demand.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -16,8 +18,8 @@ from journeysim.market.dynamics.risk_selection import add_losses, compute_due_lo
 from journeysim.utils.units import FloatArray
 
 
-class BranchMonth(NamedTuple):
-    """Our customers in one month, each of shape (groups,) and named as in `CustomerLedger`."""
+class BranchHistory(NamedTuple):
+    """Our customers, each of shape (months, groups) and named as in `CustomerLedger`."""
 
     customers: FloatArray
     lost: FloatArray
@@ -28,31 +30,26 @@ class BranchMonth(NamedTuple):
 
 @dataclass(frozen=True)
 class BranchCounts:
-    """The state of the chain."""
+    """The people on the first day, and their moves so far. Arrays have shape (cohorts, groups)."""
 
-    initial: FloatArray  # shape (groups,), our customers on the first day
-    customers: FloatArray  # shape (cohorts, groups)
-    risk_balance: FloatArray  # the same shape; see `risk_selection`
-    joined: FloatArray  # shape (groups,), added by the option at the start of this month
-    latest: BranchMonth | None = None  # the month that has last ended
-
-    @classmethod
-    def start(cls, customers: FloatArray) -> BranchCounts:
-        """Return the counts on the first day."""
-        return cls(
-            customers[RETAINED_COHORT], customers, np.zeros_like(customers), np.zeros_like(customers[0])
-        )
-
-    def add_customers(self, joining: FloatArray) -> BranchCounts:
-        """Return the counts after some of the rivals' customers, shape (cohorts, groups), have joined us."""
-        return replace(self, customers=transfer_to_us(self.customers, joining), joined=joining.sum(axis=0))
+    initial: FloatArray
+    # for each month, those whom the option added and the parameters of `end_month`
+    months: tuple[tuple[FloatArray | float, CustomerFlows, FloatArray], ...] = ()
+    joining: FloatArray | float = 0.0  # the rivals' customers whom the option has added in this month
 
     def end_month(self, expected: CustomerFlows, removed_risk: FloatArray) -> BranchCounts:
-        """Return the counts after a month's moves; see `MonthEndMoves` for the parameters."""
-        due = compute_due_losses(self.risk_balance, expected)
-        flows = add_losses(expected, due).rescale(self.customers)
-        month = BranchMonth(
-            flows.customers, flows.lost, flows.acquired, flows.after[RETAINED_COHORT], self.joined
-        )
-        balance = self.risk_balance - due + removed_risk
-        return BranchCounts(self.initial, flows.after, balance, 0 * self.joined, month)
+        """Return the counts with another month's moves; see `MonthEndMoves` for the parameters."""
+        return BranchCounts(self.initial, (*self.months, (self.joining, expected, removed_risk)))
+
+    @cached_property
+    def history(self) -> BranchHistory:
+        """Our expected customers in each month."""
+        people, risk_balance, rows = self.initial, np.zeros_like(self.initial), []
+        for added, expected, removed_risk in self.months:
+            joining, due = np.zeros_like(people) + added, compute_due_losses(risk_balance, expected)
+            flows = add_losses(expected, due).rescale(transfer_to_us(people, joining))
+            people, risk_balance = flows.after, risk_balance - due + removed_risk
+            rows.append(
+                [flows.customers, flows.lost, flows.acquired, people[RETAINED_COHORT], joining.sum(axis=0)]
+            )
+        return BranchHistory(*np.swapaxes(rows, 0, 1))

@@ -252,8 +252,8 @@ def build_churn_choice_model(
     distance, branches, grouped, calibration = None, 1, state, option.calibration.churn
     if option.branch_counts is not None:
         branches, grouped = len(option.layout.mix_factor), replace(state, segment=option.layout.group)
-        constants = np.tile(constants, branches)
-        calibration = replace(calibration, scale=np.tile(calibration.scale, branches))
+        constants = np.concatenate([constants] * branches, axis=1)
+        calibration = replace(calibration, scale=np.concatenate([calibration.scale] * branches, axis=1))
     if penalties is not None:
         contagion, distance = contagion + penalties.sum(axis=0), option.distance
         constants = constants.copy()

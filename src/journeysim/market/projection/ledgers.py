@@ -9,7 +9,6 @@ import numpy as np
 
 from journeysim.market.case_mix import BEGUN, SERVED, price_cases
 from journeysim.market.customers.flows import merge_branches
-from journeysim.market.dynamics.branch_counts import BranchMonth
 from journeysim.market.money import NPV_MONTHS, CustomerLedger, divide_or_zero
 from journeysim.market.projection.option_changes import compute_visit_ratio
 from journeysim.market.projection.replication import Projection
@@ -57,7 +56,8 @@ def _add_branches(ledger: CustomerLedger, projection: Projection) -> CustomerLed
     """Return a table by segment with the columns of our branches; see `CustomerLedger`."""
     option, baseline = projection.option_state, projection.baseline or projection
     branches, segments = option.layout.mix_factor.shape
-    counts = BranchMonth(*np.swapaxes([month.branch_customers for month in projection.months], 0, 1))
+    assert option.branch_counts is not None
+    counts = option.branch_counts.history
     terms = [option.market.get_branch_terms(month) for month in range(len(ledger.margin))]
     margins = np.array([each.margin for each in terms])
     lowest = margins.min(axis=1)
@@ -99,7 +99,7 @@ def _compare_branch_cases(projection: Projection) -> FloatArray:
     """Return the result of `_compare_cases` for each branch and segment."""
     option = projection.option_state
     own, usual = (
-        CaseRates.stack(month.branch_cases for month in each.months if month.branch_cases)
+        CaseRates.stack(month.branch_cases.compute_rates() for month in each.months if month.branch_cases)
         for each in (projection, projection.baseline or projection)
     )
     shape = len(projection.months), len(option.market.segments)

@@ -40,28 +40,60 @@ def measure_segment_cases(option: OptionState, contacts: Visits) -> tuple[FloatA
     weight = _weigh_first_visits(served + unserved, walk_ins)
     undone, unbooked = sum(each.undone for each in branches), sum(each.unbooked for each in branches)
     mix = np.zeros((2, 2, segments)) + sum(branch.case_mix for branch in branches)
-    return (served - undone) * weight + unbooked, _compute_rates(state, state.segment, mix, weight, unbooked)
+    rates = _compute_rates(_count_customers(state, state.segment, segments), mix, weight, unbooked)
+    return (served - undone) * weight + unbooked, rates
 
 
-def measure_branch_cases(option: OptionState) -> CaseRates:
-    """Return the month's cases per customer of each `PopulationLayout.group`.
+class BranchCases(NamedTuple):
+    """A month's raw counts at each of our branches, which are needed only if the branches differ."""
 
-    Where a branch also serves those of a closed one, they share its cases in proportion to their visits.
-    """
-    branches, group, shape = option.get_our_branches(), option.layout.group, option.layout.mix_factor.shape
-    first_visits = np.zeros(shape)
-    mix, unbooked, walk_ins = np.zeros((2, 2, *shape)), np.zeros(shape), np.zeros((2, *shape))
-    for number, branch in enumerate(branches):
-        contacts = branch.contacts
-        visits = np.bincount(group[contacts.person], contacts.begins, first_visits.size).reshape(shape)
-        share = divide_or_zero(visits, visits.sum(axis=0))
-        share[number] += ~visits.any(axis=0)
-        first_visits += visits
-        mix += (np.zeros((2, 2, 1)) + branch.case_mix)[:, :, None] * share
-        unbooked += branch.unbooked * share
-        walk_ins[:, number] = sum(branch.walk_ins)
-    weight = _weigh_first_visits(first_visits.ravel(), walk_ins.reshape(2, -1))
-    return _compute_rates(option.state, group, mix.reshape(2, 2, -1), weight, unbooked.ravel())
+    customers: FloatArray  # by `PopulationLayout.group`; see `_count_customers`
+    first_visits: list[IntArray]  # at each branch, by the visitors' group
+    # The `SimulatedBranch` fields of each branch.
+    case_mix: list[FloatArray | float]
+    unbooked: list[FloatArray | float]
+    walk_ins: list[list[FloatArray]]
+
+    @classmethod
+    def from_option(cls, option: OptionState) -> BranchCases:
+        """Return the counts of the month whose visits have just been simulated."""
+        branches, group, size = option.get_our_branches(), option.layout.group, option.layout.mix_factor.size
+        return cls(
+            _count_customers(option.state, group, size),
+            [
+                np.bincount(group[each.contacts.person[each.contacts.begins]], minlength=size)
+                for each in branches
+            ],
+            [each.case_mix for each in branches],
+            [each.unbooked for each in branches],
+            [each.walk_ins for each in branches],
+        )
+
+    def compute_rates(self) -> CaseRates:
+        """Return the cases per customer of each `PopulationLayout.group`.
+
+        Where a branch also serves those of a closed one, they share its cases in proportion to their visits.
+        """
+        first_visits = np.reshape(self.first_visits, (len(self.first_visits), len(self.first_visits), -1))
+        shape = first_visits.shape[1:]
+        mix, unbooked, walk_ins = np.zeros((2, 2, *shape)), np.zeros(shape), np.zeros((2, *shape))
+        for branch, visits in enumerate(first_visits):
+            share = divide_or_zero(visits, visits.sum(axis=0))
+            share[branch] += ~visits.any(axis=0)
+            mix += (np.zeros((2, 2, 1)) + self.case_mix[branch])[:, :, None] * share
+            unbooked += self.unbooked[branch] * share
+            walk_ins[:, branch] = sum(self.walk_ins[branch])
+        weight = _weigh_first_visits(first_visits.sum(axis=0).ravel(), walk_ins.reshape(2, -1))
+        return _compute_rates(self.customers, mix.reshape(2, 2, -1), weight, unbooked.ravel())
+
+
+def _count_customers(state: State, group: IntArray, size: int) -> FloatArray:
+    """Return our customers in each group, and those whom their states keep away, shape (2, size)."""
+    ours, counts = np.flatnonzero(state.bank == OURS), np.zeros((2, size))
+    counts[0] = np.bincount(group[ours], minlength=size)
+    if state.stays_away is not None:
+        counts[1] = np.bincount(group[ours], state.stays_away[ours], size)
+    return counts
 
 
 def _weigh_first_visits(first_visits: IntArray | FloatArray, walk_ins: FloatArray) -> FloatArray:
@@ -73,15 +105,13 @@ def _weigh_first_visits(first_visits: IntArray | FloatArray, walk_ins: FloatArra
 
 
 def _compute_rates(
-    state: State, group: IntArray, mix: FloatArray, weight: FloatArray, unbooked: FloatArray | float
+    counts: FloatArray, mix: FloatArray, weight: FloatArray, unbooked: FloatArray | float
 ) -> CaseRates:
-    """Return the cases per customer, given each person's ``group`` and the groups' simulated ``mix``.
+    """Return the cases per customer, given the ``counts`` of `_count_customers` and their simulated ``mix``.
 
     Bookings do not grow with the customers, which is a limit of the model and no lost business, so the
     missing ones count.
     """
-    ours = np.flatnonzero(state.bank == OURS)
-    customers = np.bincount(group[ours], minlength=weight.size)
-    away = 0.0 if state.stays_away is None else np.bincount(group[ours], state.stays_away[ours], weight.size)
+    customers, away = counts
     weight = weight + divide_or_zero(unbooked, mix[SERVED].sum(axis=0))
     return CaseRates(divide_or_zero(mix * weight, customers), divide_or_zero(customers - away, customers))
