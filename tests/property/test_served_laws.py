@@ -12,6 +12,8 @@ from tests.support.answers import read_table, read_verdict
 from tests.support.market.money_laws import DESK, make_bank, run_bank
 
 from journeysim.answer import decide
+from journeysim.answer.estimates.needs_met import count_fewer_served
+from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.branch.metrics import Metric
 from journeysim.explore.verdict import judge_what_if
@@ -94,6 +96,59 @@ def test_live_page_recommends_serving_fewer_only_with_the_number():
     assert f"每天少服务 {count} 位客户" in words["zh"]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("ask", [None, "wait at most 1.5 min"])
+@pytest.mark.parametrize("other", [TRIFLE, {"arrivals.per_hour.09:00": "+2%"}], ids=["trifle", "demand"])
+def test_losing_many_customers_does_not_win_by_its_shorter_waits(other, ask):
+    result = run({"New": {"arrivals.appointments.no_show": "90%"} | other}, draw_bank(1, (0.9, 0.9)), ask=ask)
+    assert result["New"]["wait_mean_min"] < 1.5 < result["Today"]["wait_mean_min"]
+    assert decide(result).option is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "option",
+    [{"new_customers": 600}, {"hours": {"mon-sat": "09:00-17:00"}, "arrivals.day_factor": {"sat": 0.3}}],
+    ids=["campaign", "saturday"],
+)
+def test_more_business_in_a_market_does_not_serve_fewer(option):
+    card = get_scorecard(run({"More": option}, {"arrivals": "7 per hour"}, MARKET))
+    assert count_fewer_served(card, card.others[0]) == 0
+
+
+@pytest.mark.slow
+def test_files_that_pile_up_are_no_needs_met():
+    file = {
+        "served_by": "clerks",
+        "lane": "back",
+        "without_customer": True,
+        "service_time": "30 min",
+        "next": "collect",
+    }
+    bank = {
+        "staff": {"tellers": {"count": 1, "cost_per_hour": 10}, "clerks": {"count": 3, "cost_per_hour": 10}},
+        "touchpoints": {
+            "desk": DESK | {"next": "file"},
+            "file": file,
+            "collect": DESK | {"service_time": "3 min", "outcome": "done"},
+        },
+        "outcomes": {"done": {"kind": "success"}},
+    }
+    card = get_scorecard(run({"One clerk": {"staff.clerks.count": 1}}, bank))
+    assert count_fewer_served(card, card.others[0]) == pytest.approx(32 - 16, rel=0.25)
+
+
+@pytest.mark.slow
+def test_fixed_population_is_counted_by_its_own_visits():
+    bank = {"arrivals": {"population": {"count": 30, "back_after": "4 h"}}, "patience": {"constant": "8 h"}}
+    rarer = run({"Rarer": {"set": {"arrivals.population.back_after": "8 h"}, "cost_per_year": 100}}, bank)
+    assert (decide(rarer).option, read_fewer_served(rarer)) == ("Rarer", 0)
+    assert FREED in read_table(rarer)
+    slower = run({"Slower": {"touchpoints.desk.service_time": "+100%"}}, bank)
+    fewer = count_served(slower, "Today") - count_served(slower, "Slower")
+    assert read_fewer_served(slower) == pytest.approx(fewer, abs=0.6)
+
+
 def test_less_than_one_customer_a_day_is_stated_too():
     bank = {"arrivals": {"appointments": {"every": "2 h", "taken": 1, "no_show": "0%"}}}
     changes = {"arrivals.appointments.no_show": "10%", "touchpoints.desk.service_time": "-30%"}
@@ -159,7 +214,7 @@ def test_spared_visits_meet_the_same_needs_and_free_time():
     spared = {"arrivals.visit_frequency": 0.8}
     letters = run({"Letters": {"set": spared, "cost_per_year": 1000}}, bank)
     assert decide(letters).option == "Letters"
-    assert not read_fewer_served(letters)
+    assert "fewer customers" not in " ".join(str(letters).split())
     hours = float(read_table(letters)[FREED][-1].replace(",", ""))
     assert hours == pytest.approx(0.2 * 80 * 7 / 60 * 261, rel=0.1)
     both = run({"Both": {"set": spared | {"arrivals.volume_factor": 0.75}, "cost_per_year": 1000}}, bank)

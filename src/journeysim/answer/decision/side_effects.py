@@ -95,9 +95,7 @@ def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Find
         if share >= MIN_SHARE_CHANGE:
             yield Finding.of("fewer_arrivals_in_market", share=Share(share), factor=float(f"{1 - share:.2g}"))
     # Equal arrivals that are spread differently over the day can differ by chance.
-    elif not card.turns_customers_away(option) and (
-        expected.spared.any() or not math.isclose(expected.ratio_by_arrivals, 1)
-    ):
+    elif not card.turns_customers_away(option) and not math.isclose(expected.ratio_by_arrivals, 1):
         fewer = card.count_customers(card.baseline) - card.count_customers(option)
         if fewer >= MIN_CUSTOMER_CHANGE:
             yield Finding.of("fewer_arrivals", n=Count(fewer))
