@@ -107,9 +107,10 @@ def test_report_quotes_the_answers_net_loss_when_the_income_is_unclear(mortgage)
     assert f"earns {loss[:-1]} EUR less" in build_chain(Scorecard(mortgage))[-1].sentence
 
 
-def test_unchanged_income_is_exactly_zero(mortgage):
+def test_an_idle_analyst_in_a_steady_process_earns_neither_yearly_nor_once(mortgage):
     card = Scorecard(mortgage)
-    assert build_account(card, card.others[1]).unclear_income == 0
+    account = build_account(card, card.others[1])
+    assert account.income == account.one_off_value == 0
 
 
 def test_slide_calls_only_the_answers_option_a_trade_off(mortgage):

@@ -269,6 +269,9 @@ def test_old_files_earn_once_and_a_third_is_in_the_score(tmp_path):
     assert merits.score(0).difference == pytest.approx(rows["one_off_value"] / 3 - 261 * 8 * 40, rel=0.01)
     before, after = (_get_annual(card, each, "net_value_per_day") for each in card.options)
     assert after - before == pytest.approx(merits.score(0).difference, rel=0.01)
+    daily = card.get_effect(card.others[0], "net_value_per_day").gain
+    assert daily * 261 == pytest.approx(after - before, rel=0.01)
+    assert "one_off_value_gained" in result.to_json()
     assert "one-off value gained" in str(result)
     assert " once" in " ".join(result.recommendation["sentences"])
     assert journeysim.open_run(result.folder).recommendation == result.recommendation
