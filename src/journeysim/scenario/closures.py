@@ -31,4 +31,6 @@ def list_closures(option: Option, baseline: Option) -> tuple[Closure, ...]:
     months = [month for month in timeline.months if month.days]
     demands = [BranchDemand(*pair, months, option.behaviour.choosing.another_time) for pair in pairs]
     receivers = find_receivers(demands, timeline.months[-1].number)
-    return tuple(Closure(pairs[closed][0], pairs[receiver][1]) for closed, receiver in receivers.items())
+    # Where the arrivals are merely set to 0, nobody wants to come, so nobody moves.
+    moving = (each for each in receivers if (visits := demands[each].total_visits) and visits.missed.any())
+    return tuple(Closure(pairs[closed][0], pairs[receivers[closed]][1]) for closed in moving)

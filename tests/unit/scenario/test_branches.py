@@ -7,6 +7,8 @@ import re
 import pytest
 from tests.conftest import ROOT
 
+import journeysim
+from journeysim.answer.short.answer import rank_rows
 from journeysim.cli.texts.read_back import read_back
 from journeysim.errors import InputError
 from journeysim.scenario.closures import list_closures
@@ -143,3 +145,30 @@ def test_hint_for_a_key_of_the_map_in_a_branch_works(guess, meant):
     )
     assert actual == wanted
     assert actual[1] != actual[0] == actual[2]
+
+
+def test_arrivals_of_zero_move_nobody_and_the_hint_closes_the_branch():
+    emptied = load("branches.B.arrivals: 0 per day")
+    assert not list_closures(emptied.options[1], emptied.baseline_option)
+    [line] = re.findall("to close a branch, write (.*?) instead", " ".join(map(str, emptied.warnings)))
+    closed = load(line)
+    assert [each.branch.name for each in list_closures(closed.options[1], closed.baseline_option)] == ["B"]
+
+
+def run_briefly(option, shared=""):
+    return journeysim.run(load(option, shared), replications=4, jobs=1, steps=False, progress=None)
+
+
+@pytest.mark.slow
+def test_price_rise_at_one_branch_is_described_as_that_branch_s():
+    run = run_briefly("branches.B.margin_per_year: +10%")
+    assert "B: all customers pay 10% more" in " ".join(str(run).split())
+    assert "branches.B.segments.customers.sales_factor: 1.1" in run.to_json()
+
+
+@pytest.mark.slow
+def test_longer_wait_at_a_branch_is_stated_once():
+    moved = "branches.A.staff.tellers.count: -1, branches.B.staff.tellers.count: +1"
+    run = run_briefly(moved, "branches.A.staff.tellers.count: 2, branches.B.arrivals: 70 per day")
+    waits = [row.key[:2] for row in rank_rows(run).worse_off if row.key.metric == "wait_mean_min"]
+    assert waits == [("branch", "A")]

@@ -8,6 +8,7 @@ from typing import Final, Literal
 
 import numpy as np
 
+from journeysim.answer.decision.by_branch import list_branch_names, merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Key, Minutes, Share
 from journeysim.answer.estimates.comparison import MIN_CUSTOMER_CHANGE, SATISFIED_VISITS, SERVICE_LEVEL
 from journeysim.answer.estimates.effects import (
@@ -69,9 +70,15 @@ def find_worse_for_some(card: Scorecard, option: OptionResult) -> list[Finding]:
 
 
 def _find_price_rises(card: Scorecard, option: OptionResult) -> list[Finding]:
-    rises = {name: change for name, change in card.compute_price_changes(option).items() if change > 0}
-    count = len(card.definitions[option.name].journey.segments)
-    return [Finding.of("price_rises", by_segment=rises, segment_count=count)] if rises else []
+    own = card.definitions[option.name]
+
+    def find_at(branch: int) -> list[Finding]:
+        changes = card.compute_price_changes(option, branch)
+        rises = {name: round(change, 9) for name, change in changes.items() if change > 0}
+        count = len(own.journey.segments)
+        return [Finding.of("price_rises", by_segment=rises, segment_count=count)] if rises else []
+
+    return [*merge_branch_findings(own, map(find_at, range(len(list_branch_names(own)))))]
 
 
 def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
@@ -88,10 +95,19 @@ def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
 
 def _find_worse_segments(card: Scorecard, option: OptionResult) -> list[Finding]:
     """Return the segments that wait longer, followed by those that are less often satisfied."""
+
+    def name_segment(name: str) -> Key:
+        """Return a segment's name, or that of its branch if it is the only one there."""
+        return Key(
+            name
+            if len(card.definitions[option.name].journey.segments) > 1
+            else name.split(": ", maxsplit=1)[0]
+        )
+
     segments, less_satisfied = card.baseline.by("segment"), []
     kind: Final = "longer_wait_for_all" if len(segments) == 1 else "longer_wait_for_segment"
     waits = [
-        Finding.of(kind, segment=Key(name), before=before, after=after)
+        Finding.of(kind, segment=name_segment(name), before=before, after=after)
         for name, before, after in _find_longer_waits(card, option, "segment")
     ]
     metric = card.satisfaction_metric
@@ -101,7 +117,7 @@ def _find_worse_segments(card: Scorecard, option: OptionResult) -> list[Finding]
         if change.real and change.difference.difference <= -SATISFACTION_THRESHOLD:
             before = Share(metrics[metric].mean)
             after = Share(before + change.difference.difference)
-            less_satisfied.append(Finding.of(fall, segment=Key(name), before=before, after=after))
+            less_satisfied.append(Finding.of(fall, segment=name_segment(name), before=before, after=after))
     return [*waits[:_MAX_LISTED], *less_satisfied[:_MAX_LISTED]]
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date
 from typing import Any, Literal
 
-from journeysim.answer.decision.by_branch import merge_branch_findings
+from journeysim.answer.decision.by_branch import list_branch_names, merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Share
 from journeysim.answer.estimates.comparison import (
     MAX_MEASURED_PRICE_RISE,
@@ -47,12 +47,27 @@ def _find_price_change(card: Scorecard, option: OptionResult) -> Iterator[Findin
             by_segment=changes,
             is_too_high=card.compute_max_price_rise(option) > MAX_MEASURED_PRICE_RISE,
         )
-        segment = max(changes, key=lambda name: abs(changes[name]))
-        factor, *others = {
-            each.segments[segment].sales_factor for each in card.definitions[option.name].branch_maps
-        }
-        sales = f"{changes[segment]:+.1%}" if others else f"{factor * (1 + changes[segment]):.3g}"
-        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sales}")
+        yield Finding.of("price_or_sales", key=_suggest_sales_key(card, option))
+
+
+def _suggest_sales_key(card: Scorecard, option: OptionResult) -> str:
+    """Return the line that would turn an option's largest price change into one in sales."""
+    own = card.definitions[option.name]
+    names = list_branch_names(own)
+    by_branch = [card.compute_price_changes(option, number) for number in range(len(names))]
+    changed = [number for number, changes in enumerate(by_branch) if changes]
+    if len(changed) < len(names) and changed:
+        prefix, changes, maps = (
+            f"branches.{names[changed[0]]}.",
+            by_branch[changed[0]],
+            [own.branch_maps[changed[0]]],
+        )
+    else:
+        prefix, changes, maps = "", card.compute_price_changes(option), [*own.branch_maps]
+    segment = max(changes, key=lambda name: abs(changes[name]))
+    factor, *others = {each.segments[segment].sales_factor for each in maps}
+    sales = f"{changes[segment]:+.1%}" if others else f"{factor * (1 + changes[segment]):.3g}"
+    return f"{prefix}segments.{segment}.sales_factor: {sales}"
 
 
 def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:

@@ -66,7 +66,8 @@ def check_days(checker: MapChecker) -> None:
             ("hours",) if never_open else ("arrivals", "day_of_week"),
             "the branch is closed on every day of the week",
             hint=gettext_noop(
-                "in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.volume_factor: 0"
+                "in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.volume_factor: 0; "
+                "for one of several branches, begin with branches.NAME."
             )
             if never_open
             else "",
