@@ -144,3 +144,20 @@ def test_those_kept_out_belong_to_their_day_and_segment(has_market):
 )
 def test_closing_on_a_day_meets_no_target_by_day(target):
     assert re.search(r'"Four days" misses the target .{,20} on Fridays', write_answer(run_office(), target))
+
+
+@pytest.mark.parametrize("arrivals", ["10 per hour", {"per_hour": 10, "day_factor": {"mon": 1.2}}])
+def test_a_changed_day_misses_a_target_by_day_although_the_baseline_pools_it(arrivals):
+    journey = {
+        "journey": "Branch",
+        "arrivals": arrivals,
+        "staff": {"tellers": {"count": 3, "cost_per_hour": 30}},
+        "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min"}},
+    }
+    for change, target, day in (
+        ({"hours.fri": "closed"}, "wait by day at most 1 h", "Fridays"),
+        ({"hours.thu": "09:00-12:00"}, "unserved by day at most 8%", "Thursdays"),
+        ({"staff.tellers.count.wed": 1}, "wait by day at most 5 min", "Wednesdays"),
+    ):
+        run = simulate(journey, options={"Today": {}, "Less": change})
+        assert re.search(rf'"Less" misses the target .{{,20}} on {day}', write_answer(run, target))

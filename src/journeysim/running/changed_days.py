@@ -45,7 +45,7 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
         if not 0 < len(dates) <= _MAX_CHANGED_SHARE * len(shared):
             continue
         if dates not in known and len(known) < _MAX_DAY_SETS:
-            known[dates] = ChangedDays(_name_dates(dates, shared, option.journey), dates)
+            known[dates] = ChangedDays(name_dates(dates, shared, option.journey), dates)
         if dates in known:
             by_option[option.name] = known[dates]
     return by_option
@@ -82,7 +82,7 @@ def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date
     )
 
 
-def _name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
+def name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
     """Return a short label for a set of dates.
 
     The label uses the map's day keys if they match exactly, and otherwise a date range.

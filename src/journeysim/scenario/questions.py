@@ -130,6 +130,11 @@ class Question(NamedTuple):
     of_records: RecordQuestion | None = None  # the same question to the records, if they can have the answer
 
     @property
+    def is_target_by_day(self) -> bool:
+        """Whether the question sets a target that must hold on every type of day."""
+        return bool(self.direction) and self.part == "day" and not self.name
+
+    @property
     def is_of_whole_options(self) -> bool:
         """Whether it asks for one of the table's last rows."""
         return any(name in OF_WHOLE_OPTIONS for name in self.figures)

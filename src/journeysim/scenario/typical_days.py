@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
@@ -20,12 +21,15 @@ from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.shared_changes import list_shared_changes
 from journeysim.scenario.special_days import list_dated_terms
 from journeysim.scenario.year import (
+    LOG_YEAR_WEEKS,
     count_changed_days,
     has_short_roster,
+    has_uneven_weekdays,
     is_replayed,
     list_run_days,
     list_year_days,
     measure_changed_shares,
+    misses_dates,
     select_changed_days,
     sum_rostered_ticks,
 )
@@ -178,15 +182,14 @@ def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
 
     Its withdrawals would seem to recur, and the files that remain after the run would seem never to earn.
     """
-    week = [days[0].date + timedelta(number) for number in range(7)]
     for name, point in journey.touchpoints.items():
         if not (point.starting_backlog and journey.outcomes):
             continue
-        busy = _estimate_busy_share(journey, journey.lines_of(point), *week)
+        clearing_days = count_days_to_clear(journey, name, days[0].date)
         age_days = count_days_to_fill(journey, name)
-        if busy >= 1 or age_days < 1:
+        if clearing_days == np.inf or age_days < 1:
             continue
-        outlasts_run = age_days * busy / (1 - busy) > days[-1].number
+        outlasts_run = clearing_days > days[-1].number
         earns = age_days > _SLIGHT_BACKLOG_DAYS and any(each.value for each in journey.outcomes.values())
         # The factor allows for the case's other steps, and for chance.
         lapses = any(can_lapse(journey, need, 2 * age_days) for need in journey.needs)
@@ -195,12 +198,26 @@ def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
     return False
 
 
+def count_days_to_clear(journey: Journey, step: str, first: date) -> float:
+    """Return the calendar days in which spare capacity clears a step's starting backlog, or infinity."""
+    week = [first + timedelta(number) for number in range(7)]
+    busy = _estimate_busy_share(journey, journey.lines_of(journey.touchpoints[step]), *week)
+    return count_days_to_fill(journey, step) * busy / (1 - busy) if busy < 1 else np.inf
+
+
 def _is_log_untypical(option: Option, baseline: Option) -> bool:
-    """Return whether an unweighted option acts on another share of a log's days than of a year's."""
-    if count_changed_days(option, baseline):
+    """Return whether a log misrepresents the days on which an unweighted option acts, or their demand."""
+    if option is baseline or count_changed_days(option, baseline):
         return False
     of_year, of_run = measure_changed_shares(option, baseline)
-    return bool(of_run) and not np.isclose(of_run, of_year, rtol=_TOLERANCE)
+    if of_run and not np.isclose(of_run, of_year, rtol=_TOLERANCE):
+        return True
+    if misses_dates(option, baseline) or not has_uneven_weekdays(option, baseline):
+        return False
+    run = list_run_days(option, baseline)
+    counts = Counter(day.weekday() for day in run)
+    even = [day for day in run for _ in range(round(LOG_YEAR_WEEKS / counts[day.weekday()]) or 1)]
+    return any(_check_days(option, baseline, _DaySample(run, even)))
 
 
 def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator[bool]:

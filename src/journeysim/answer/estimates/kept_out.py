@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from datetime import date
 from typing import NamedTuple
 
+from journeysim.answer.estimates.year import split_by_branch
 from journeysim.branch.demand.demand_shift import ExpectedVisits
+from journeysim.running.changed_days import find_changed_days, name_dates
 from journeysim.running.tasks import classify_days
 from journeysim.scenario.scenario import Option, Scenario
 
@@ -29,22 +31,44 @@ def iter_admissions(scenario: Scenario, option: Option) -> Iterator[Admission]:
     for number, segment in enumerate(option.journey.segments):
         yield Admission("segment", segment, whole.select_segment(number).let_in)
     away_share = whole.turned_away / float((whole.missed + whole.unbooked).sum())
-    for kind, visits in _expect_visits_by_kind(scenario, option).items():
+    for place, visits in _expect_visits_by_days(scenario, option).items():
         if kept_out := float((visits.missed + visits.unbooked).sum()):
             coming = float((visits.walk_ins + visits.booked_now).sum())
-            yield Admission("day", kind, 1 - away_share * kept_out / (coming + kept_out), not coming)
+            yield Admission(*place, 1 - away_share * kept_out / (coming + kept_out), not coming)
 
 
-def _expect_visits_by_kind(scenario: Scenario, option: Option) -> dict[str, ExpectedVisits]:
-    """Return the visits to expect at all our branches on each of the baseline's types of day."""
-    baseline, dates = scenario.baseline_option, defaultdict[str, list[date]](list)
-    kinds = classify_days(scenario) if baseline.market is None else baseline.market.kinds_of_days
-    for day in filter(kinds.__contains__, option.weeks_beside(baseline)):
-        dates[kinds[day]].append(day)
+def name_closed_days(scenario: Scenario, option: Option, apart_from: Collection[tuple[str, str]]) -> str:
+    """Return the name of the baseline's days that an option closes outside some places, or nothing."""
+    baseline = scenario.baseline_option
+    usual, own = (
+        {day.date for branch in split_by_branch(each) for day in branch.days} for each in (baseline, option)
+    )
+    if not (closed := usual - own):
+        return ""
+    closed = closed.difference(*(days for at, days in _group_dates(scenario).items() if at in apart_from))
+    return name_dates(frozenset(closed), sorted(usual), option.journey) if closed else ""
+
+
+def _group_dates(scenario: Scenario) -> dict[tuple[str, str], set[date]]:
+    """Return the dates of each type of day, and of each set of changed days, by scope and name."""
+    market, dates = scenario.baseline_option.market, defaultdict[tuple[str, str], set[date]](set)
+    for day, kind in (classify_days(scenario) if market is None else market.kinds_of_days).items():
+        dates["day", kind].add(day)
+    return dates | {
+        ("changed_days", each.name): {*each.dates} for each in find_changed_days(scenario).values()
+    }
+
+
+def _expect_visits_by_days(scenario: Scenario, option: Option) -> dict[tuple[str, str], ExpectedVisits]:
+    """Return the visits to expect at all our branches on each of `_group_dates`."""
+    baseline = scenario.baseline_option
+    weeks = option.weeks_beside(baseline)
+    dates = {place: [*filter(days.__contains__, weeks)] for place, days in _group_dates(scenario).items()}
     pairs = [(before.journey, after.journey) for before, after in option.branches_beside(baseline)]
     pairs = pairs or [(baseline.journey, option.journey)]
     another_time = option.behaviour.choosing.another_time
     return {
-        kind: ExpectedVisits.together([ExpectedVisits.between(*pair, days, another_time) for pair in pairs])
-        for kind, days in dates.items()
+        place: ExpectedVisits.together([ExpectedVisits.between(*pair, days, another_time) for pair in pairs])
+        for place, days in dates.items()
+        if days
     }

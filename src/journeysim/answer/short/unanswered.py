@@ -49,6 +49,8 @@ def _give_reason(card: Scorecard, question: Question, reply: Reply, nearest: Que
         problem = reply.error.problems[0]
         return finish_sentence(_("; ").join(map(translate_lazy, (problem.problem, problem.hint))))
     figure = _get_figure(question)
+    if figure.name == "one_off_value" and card.others and not card.year.one_off_values:
+        return _("No option has a one-off value that is clear and at least 1% of a year's outcome value.")
     if question.is_of_whole_options and (card.has_market or figure.name not in _OF_NPV):
         return _("That figure needs an option, its costs and, for the NPV, margin_per_year.")
     if question.direction and choose_records(card, question):

@@ -262,7 +262,8 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
     if day not in plans:
         outside = _plan_outside_rosters(journey, day)
         contract_ticks = _list_contract_ticks(journey, day)
-        kind = journey.kind_of(day), outside, list_new_closures(journey, day), contract_ticks
+        weekday = None if journey.arrivals.recorded is None else day.weekday()  # a log's rates depend on it
+        kind = journey.kind_of(day), weekday, outside, list_new_closures(journey, day), contract_ticks
         if kind not in plans:
             plans[kind] = _build_day_plan(journey, day, outside, contract_ticks)
         plans[day] = plans[kind]

@@ -10,6 +10,7 @@ import journeysim
 from journeysim.answer.estimates.year import count_open_days_per_year
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.scenario.typical_days import has_untypical_days
+from journeysim.scenario.year import count_changed_days
 
 TWO_WEEKS = [4, 5, 6, 7, 8, 11, 12, 13, 14, 15]
 
@@ -56,6 +57,8 @@ def read_cost(scenario):
         ([*TWO_WEEKS, 18], {"mon": 3, "fri": 1}, 4 * 52.2),
         ([*TWO_WEEKS, 18], {"mon-fri": 1}, 261),
         (TWO_WEEKS[:3], {"mon": 1}, 52.2),
+        (TWO_WEEKS[1:4], {"fri": 1}, 52.2),
+        (TWO_WEEKS, {"2027-06-01": 1}, 1),
         (TWO_WEEKS, {"2027-01-12": 1}, 1),
         (TWO_WEEKS, {"2027-01-14..2027-01-20": 1}, 5),
     ],
@@ -67,13 +70,24 @@ def test_an_option_costs_its_shifts_in_the_year(tmp_path, days, more, shifts):
 
 
 @pytest.mark.slow
-def test_dates_after_the_log_do_not_cost_nothing(tmp_path):
-    assert read_cost(load(tmp_path, TWO_WEEKS, {"staff.tellers.more": {"2027-06-01": 1}})) is None
+def test_closing_on_days_that_the_log_lacks_has_no_figure(tmp_path):
+    assert read_cost(load(tmp_path, TWO_WEEKS[1:4], {"hours.fri": "closed"})) is None
+
+
+@pytest.mark.parametrize(("days", "in_year", "in_run"), [("mon", 52, 2), ("2027-01-04", 1, 1)])
+def test_the_first_recorded_day_is_weighted_like_any_other(tmp_path, days, in_year, in_run):
+    scenario = load(tmp_path, [4, 4, 5, 6, 7, 8, 11], {"staff.tellers.more": {days: 1}})
+    assert count_changed_days(*scenario.options[::-1]) == (in_year, in_run)
+
+
+@pytest.mark.parametrize(("mondays", "is_untypical"), [([4, 11], True), ([4], False)])
+def test_a_lasting_change_is_qualified_if_the_log_has_too_many_busy_days(tmp_path, mondays, is_untypical):
+    assert has_untypical_days(load(tmp_path, sorted(3 * mondays + [5, 6, 7, 8]))) is is_untypical
 
 
 @pytest.mark.slow
 def test_the_answer_admits_a_part_week_beside_a_lasting_change(tmp_path):
     change = {"staff.tellers.more": {"mon": 1}, "touchpoints.counter.service_time": "4 min"}
     answer = " ".join(str(journeysim.run(load(tmp_path, [*TWO_WEEKS, 18], change), jobs=1)).split())
-    assert "The log has too many or too few of the days" in answer
+    assert "The log has too many or too few of the busy days or of those on which" in answer
     assert "write days:" not in answer

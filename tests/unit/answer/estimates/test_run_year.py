@@ -73,7 +73,8 @@ def test_all_surfaces_give_the_same_cost_and_no_income(request, tmp_path, name, 
 
     card = get_scorecard(result)
     before, after = (_get_annual(card, each, "net_value_per_day") for each in card.options)
-    assert before - after == pytest.approx(cost, rel=0.001)
+    net_cost = cost - card.compute_one_off_value(card.others[0]) / 3
+    assert before - after == pytest.approx(net_cost, rel=0.001)
 
     book = CalamineWorkbook.from_path(result.to_excel(tmp_path / "year.xlsx"))
     sheet = book.get_sheet_by_index(0, load_merged_cells=False)
@@ -81,7 +82,7 @@ def test_all_surfaces_give_the_same_cost_and_no_income(request, tmp_path, name, 
 
     assert _compute_extra_cost(*result.scenario.options[::-1]) == cost
     today, changed = best(result.scenario, min_difference=10, jobs=1).candidates
-    assert (today.mean - changed.mean) * card.year.days == pytest.approx(cost, rel=0.001)
+    assert (today.mean - changed.mean) * card.year.days == pytest.approx(net_cost, rel=0.001)
 
     by_option = [
         [[*map(Metric._make, each.select(Metric._fields).rows())] for each in own.partition_by("replication")]
@@ -275,6 +276,35 @@ def test_old_files_earn_once_and_a_third_is_in_the_score(tmp_path):
     assert "one-off value gained" in str(result)
     assert " once" in " ".join(result.recommendation["sentences"])
     assert journeysim.open_run(result.folder).recommendation == result.recommendation
+
+
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.slow
+@pytest.mark.parametrize(("minutes", "files"), [(48, 0), (58, 200 - 261 * (480 / 58 - 8))])
+def test_old_files_earn_only_if_the_baseline_would_not_finish_them_within_the_year(minutes, files):
+    journey = build_office(
+        {"appointments": {"per_day": 8}}, {"constant": f"{minutes} min"}, starting_backlog=200
+    )
+    result = run(journey, CLERK, replications=3)
+    assert get_account(result).one_off_value == pytest.approx(files * 500, rel=0.05)
+    assert ("No option has a one-off value" in " ".join(str(result.ask("one-off value")).split())) != bool(
+        files
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "days"),
+    [
+        ({"touchpoints.apply.next.sign.after": "7 days"}, 5),
+        ({"touchpoints.apply.next.sign.after": "28 days"}, -10),
+        ({"outcomes.signed.value": 900}, 0),
+        ({"arrivals.appointments.per_day": 20}, 0),
+    ],
+)
+def test_a_delay_moves_the_value_of_its_days_once_without_a_market(change, days):
+    account = get_account(run(SIGNING, change, replications=3))
+    assert account.one_off_value == pytest.approx(days * 10 * 500, rel=0.02)
 
 
 @pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
