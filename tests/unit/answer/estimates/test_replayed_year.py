@@ -58,7 +58,7 @@ def read_cost(scenario):
         ([*TWO_WEEKS, 18], {"mon-fri": 1}, 261),
         (TWO_WEEKS[:3], {"mon": 1}, 52.2),
         (TWO_WEEKS[1:4], {"fri": 1}, 52.2),
-        (TWO_WEEKS, {"2027-06-01": 1}, 1),
+        (TWO_WEEKS, {"2027-06-01..2027-06-02": 1}, 2),
         (TWO_WEEKS, {"2027-01-12": 1}, 1),
         (TWO_WEEKS, {"2027-01-14..2027-01-20": 1}, 5),
     ],
