@@ -95,9 +95,8 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
             growth, is_growing = max(growth, in_branches), True
         is_stuck = is_saturated and growth > -_MIN_GROWTH * done and backlog > done
         load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
-        peak = work[steps[0]].get("backlog_peak_day")
         # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
-        if load is None and days and peak is not None and peak.mean < _LATEST_PASSING_PEAK * days[-1].number:
+        if load is None and _has_peaked(option, steps[0], days):
             is_growing = is_stuck = False
         # If it also has idle time, a few weeks' growth is chance. Only a market's demand can outgrow the map.
         if load is None and at_work < _SATURATED and CUSTOMERS not in option.metrics:
@@ -115,6 +114,11 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
             files_per_day=done,
             busy_at_work=at_work,
         )
+
+
+def _has_peaked(option: OptionResult, step: str, days: Sequence[OpenDay]) -> bool:
+    peak = option.by("work")[step].get("backlog_peak_day")
+    return bool(days) and peak is not None and peak.mean < _LATEST_PASSING_PEAK * days[-1].number
 
 
 def _group_steps(journey: Journey, work: Collection[str]) -> dict[tuple[str, ...], list[str]]:
