@@ -78,12 +78,11 @@ def test_server_leaving_at_midnight_clears_the_queue(engine: str) -> None:
 
 
 def test_no_overtime_at_midnight() -> None:
-    (both,) = simulate_test_batches(
+    first, second = simulate_test_batches(
         with_arrivals(counter(hours=ALWAYS, staff__tellers__cost_per_hour=1), -1, 9), 2
     )
-    metrics = {
-        (metric.name, metric.metric): metric.value for metric in compute_metrics(both.compute_totals(5))
-    }
+    both = first.compute_totals(5) + second.compute_totals(5)
+    metrics = {(metric.name, metric.metric): metric.value for metric in compute_metrics(both)}
     assert metrics["tellers", "overtime_min_per_day"] == 0
     assert metrics["tellers", "utilisation"] == 5 / 1440
 

@@ -6,7 +6,15 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from tests.support.branch.days import BUSY, changed, make_journey, one_queue, simulate_single_batch, with_log
+from tests.support.branch.days import (
+    BUSY,
+    changed,
+    make_journey,
+    one_queue,
+    simulate_single_batch,
+    simulate_test_batches,
+    with_log,
+)
 
 from journeysim.branch import ArrivalArrays, hash_name
 from journeysim.branch.sampling.arrivals import count_row_copies
@@ -112,9 +120,8 @@ def test_log_rows_are_assigned_to_their_days() -> None:
         dates=tuple(log.dates[0].replace(day=day) for day in (4, 5, 6)),
         day=np.array([2, 0, 2, 1, 0, 2]),
     )
-    batch = simulate_single_batch(journey, 3)
-    assert batch.arrivals.day.tolist() == [0, 0, 1, 2, 2, 2]
-    assert batch.arrivals.order.tolist() == [1, 4, 3, 0, 2, 5]
+    by_weekday = simulate_test_batches(journey, 3)
+    assert [batch.arrivals.order.tolist() for batch in by_weekday] == [[1, 4], [3], [0, 2, 5]]
 
 
 def test_rounding_error_in_the_demand_adds_nobody_to_a_log() -> None:
