@@ -27,6 +27,7 @@ SMALLER = {
     "readme-branch": {"months: 12": "months: 1, warm_up_months: 1"},
     "guide-branch": {"market: {.*}": "days: 7", "day_factor: .*": ""},
     "guide-mortgage": {"days: 90": "days: 14", "-60 days": "-20 days", "6 per day": "3 per day"},
+    "guide-branches": {"months: 12": "months: 1\n  warm_up_months: 1"},
     "guide-hotline": {
         "mon-sat: 08:00-18:00": "tue: 08:00-12:00",
         "{per_day: 480.*}": "192 per day",
@@ -85,8 +86,13 @@ def test_commands_agree_or_say_why_not(name, tmp_path):
         text, selected = reader.ask("best")
     assert selected["best"] == (chosen or "Today") or (chosen is None and "leaving out" in text)
 
-    text, _ = reader.ask("roster", "--replications 2 --confirm-replications 2 --shifts 3h,4h")
-    assert ("82% in 30 s" if name == "guide-hotline" else "80% in ") in text
+    if name == "guide-branches":
+        refused = journeysim("roster", "my copy.yaml", folder=tmp_path)
+        assert refused.returncode == 2
+        assert "only one branch at a time" in refused.stderr
+    else:
+        text, _ = reader.ask("roster", "--replications 2 --confirm-replications 2 --shifts 3h,4h")
+        assert ("82% in 30 s" if name == "guide-hotline" else "80% in ") in text
 
     varied = f"touchpoints.{VARIED.get(name, 'counter')}.service_time"
     text, _ = reader.ask("sensitivity", f"--replications 2 --vary {varied}")
