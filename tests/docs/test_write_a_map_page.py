@@ -47,6 +47,8 @@ def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
     metrics = found.metrics.filter(metric=metric, **({"scope": "all"} if name in OF_BRANCHES else {}))
     assert 'among "customers"' not in str(found)  # an only segment would repeat the rows of the branches
     today, *options = (each["value"].mean() for each in metrics.partition_by("option"))
+    if name in OF_BRANCHES:  # whose last option closes a branch, and sends its customers to a busy one
+        assert options.pop() > today
     assert max(options) < today
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from journeysim.market.dynamics.visit_demand import BranchDemand, find_receivers
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.settings import MarketBranch, Timeline, count_whole_months
 from journeysim.scenario.scenario import Option
@@ -24,6 +23,8 @@ def list_closures(option: Option, baseline: Option) -> tuple[Closure, ...]:
     market, pairs = option.market, option.branches_beside(baseline)
     if market is None or len(pairs) < 2:
         return ()
+    from journeysim.market.dynamics.visit_demand import BranchDemand, find_receivers  # slow to import
+
     # A period that begins after the simulated months still counts in the NPV.
     period = pairs[0][1].period
     start = count_whole_months(market.start_date, period.first) if period else 0
