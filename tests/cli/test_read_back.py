@@ -36,7 +36,10 @@ def check(tmp_path):
             {"segments": {"old": {"share": 0.25, "day_factor": {"15th": 2}}, "young": {"share": 0.75}}},
             "80 customers a day old: 15th ×2 old 25%, young 75%",
         ),
-        ({"country": "DE", "hours": {"mon": "08:00-12:00", "holiday": "closed"}}, "holiday closed Arrivals"),
+        (
+            {"country": "DE", "hours": {"mon": "08:00-12:00", "holiday": "closed"}},
+            "closed; the calendar of DE",
+        ),
         ({"staff": {"clerks": {"count": 3, "kind": "machine"}}}, "clerks: 3 machines; no cost"),
         ({"patience": "15 min"}, "15 min on average; 28% would give up within 5 min"),
         ({"patience": {"constant": "15 min"}}, "; 0% would give up"),
@@ -48,6 +51,71 @@ def check(tmp_path):
 )
 def test_map_is_read_back(check, changes, expected):
     assert expected in check(**changes)[0]
+
+
+FILE = {"lane": "back", "without_customer": True, "service_time": "2 days"}
+LOAN = {
+    "arrivals": "4 per day",
+    "needs": {"loan": {"share": 1, "start": "desk", "promised_within": "15 working days"}},
+    "outcomes": {"signed": {"kind": "success"}},
+    "touchpoints": {
+        "desk": DESK | {"next": {"to": "review", "after": "1 day", "patience": "25-35 days"}},
+        "review": FILE | {"in_parallel": ["valuation"], "next": "signing"},
+        "valuation": FILE,
+        "signing": DESK | {"outcome": "signed"},
+    },
+}
+
+
+def test_rules_of_a_case_are_read_back(check):
+    text = check(**LOAN)[0]
+    assert "15 working days of the first contact, and the clock runs until the case ends at signing;" in text
+    assert "valuation in parallel, and the case waits until all is done; then signing" in text
+    assert "customers withdraw after 30 days on average (25 days to 35 days)" in text
+
+
+def test_either_group_serves_unless_the_server_stays(check):
+    steps = {
+        "desk": DESK | {"next": {"to": "approval", "keep_server": True}},
+        "approval": {"served_by": ["managers", "deputies"], "service_time": "2 min"},
+    }
+    text = check(touchpoints=steps)[0]
+    assert "then approval (the server stays with the customer meanwhile)" in text
+    assert "approval: 80 a day; managers or deputies; 2 min" in text
+
+
+@pytest.mark.parametrize(
+    ("minutes", "waiting", "expected"),
+    [
+        ([30], {}, "form 0: 50% of the time beyond 5 min"),
+        ([4, 4], {}, "form 0, form 1: 50% of the time beyond 5 min"),
+        ([4], {"own_work_free": "2 min", "own_work": 0.8}, "form 0: 80% of the time beyond 2 min"),
+        ([4], {}, None),
+        ([30], {"own_work": 0}, None),
+    ],
+)
+def test_long_form_is_said_to_count_as_waiting(check, minutes, waiting, expected):
+    forms = {f"form {n}": {"channel": "app", "service_time": f"{m} min"} for n, m in enumerate(minutes)}
+    scenario = {"set": {f"behaviour.waiting.{key}": value for key, value in waiting.items()}}
+    text = check(scenario=scenario, touchpoints=forms | {"desk": DESK})[0]
+    if expected:
+        assert f"Scoring {expected} a visit at forms and machines counts as waiting" in text
+    else:
+        assert "counts as waiting" not in text
+
+
+def test_visits_a_year_are_reconciled_with_those_of_the_warning(check):
+    redial = DESK | {"channel": "phone", "failure_rate": 0.2, "if_failed": {"to": "call", "after": "1 day"}}
+    text, warnings = check(scenario={"market": {"customers": 400}}, touchpoints={"call": redial})
+    assert "20,800 visits a year, or 52 per customer" in warnings
+    assert "65.0 visits each a year (52.0 without later contacts about the same case)" in text
+
+
+def test_plain_map_gets_no_line_about_what_it_does_not_use():
+    (entry,) = json.loads(journeysim("check", "advisers-help", "--json").stdout)["files"]
+    lengths = {key: len(lines) for key, lines in entry["read_back"].items()}
+    assert [*lengths] == ["market", "hours", "arrivals", "staff", "steps", "patience", "cases", "options"]
+    assert sum(lengths.values()) == 11
 
 
 def test_priority_is_either_in_the_order_of_service_or_not_used(check):

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 import journeysim
-from journeysim.cli.texts.map_lines import describe_steps
+from journeysim.cli.texts.step_lines import describe_steps
 from journeysim.errors import InputError
 from journeysim.journey.checks.endings import compute_endings
 from journeysim.journey.checks.outcomes import can_end_between_visits, flag_needs_reaching_outcomes

@@ -7,7 +7,7 @@ import pytest
 from jsonschema import Draft202012Validator
 from tests.support.branch.days import simulate_test_batches
 
-from journeysim.cli.texts.map_lines import describe_patience
+from journeysim.cli.texts.waiting_lines import describe_patience
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import get_step_value
 from journeysim.journey.load import load_journey

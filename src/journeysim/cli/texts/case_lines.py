@@ -1,0 +1,108 @@
+"""The lines in which ``check`` reads back how a map's cases end, and by when they should."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from journeysim.cli.texts.phrases import (
+    Line,
+    describe_settings,
+    format_number,
+    format_share,
+    group_alike,
+    list_alternatives,
+)
+from journeysim.cli.texts.step_lines import UNSERVED_ROUTES
+from journeysim.journey.checks.endings import compute_endings
+from journeysim.journey.checks.outcomes import iter_reachable_rules
+from journeysim.journey.checks.routes import find_all_targets
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.touchpoints import LEAVE, CaseOutcome, find_reachable_nodes, parse_time_limit
+from journeysim.language import _, gettext_noop, translate_name, translate_plural
+
+_KINDS = {"success": gettext_noop("counted as a success"), "loss": gettext_noop("counted as a loss")}
+_OUTCOME_PHRASES = {
+    "value": gettext_noop("worth {money}"),
+    "score": gettext_noop("{signed} on the visit score"),
+}
+_NEED_PHRASES = {
+    "score_if_late": gettext_noop("{signed} on the visit score if late"),
+    "importance": gettext_noop("weight in word of mouth and churn ×{n}"),
+}
+
+
+def describe_cases(journey: Journey) -> Iterator[Line]:
+    """Yield the number of contacts in a case, how cases end, and their promises and deadlines."""
+    contacts, shares, *_details = compute_endings(journey)
+    reserved = {
+        "other": _("served, with no named outcome"),
+        "unserved": _("failed"),
+        "withdrawn": _("withdrawn"),
+    }
+    endings = _("; ").join(
+        f"{format_share(shares[name])} {reserved.get(name) or translate_name(name)}"
+        for name in sorted(shares, key=lambda name: -shares[name])
+    )
+    text = translate_plural(
+        "{n} contact each; without queues, they end as {endings}",
+        "{n} contacts each; without queues, they end as {endings}",
+        1 if format_number(contacts) == "1" else 2,
+    )
+    if shares:
+        yield Line(text.format(n=format_number(contacts), endings=endings))
+    rules = [rule for point in journey.touchpoints.values() for rule in point.rules]
+    returns = (point.get_rules(key) for point in journey.touchpoints.values() for key in UNSERVED_ROUTES)
+    if any(rule.after is not None for route in returns for rule in route):
+        yield Line(_("customers who come back after leaving a queue unserved add to these numbers"))
+    if any(rule.patience and rule.after is None for rule in rules):
+        yield Line(_("customers may also withdraw while they wait for work on their file"))
+    yield from group_alike({name: _describe_need(journey, name) for name in journey.needs})
+    outcomes = journey.outcomes.items()
+    yield from group_alike({name: _describe_outcome(journey, outcome) for name, outcome in outcomes})
+
+
+def _describe_need(journey: Journey, name: str) -> Iterator[str]:
+    need = journey.needs[name]
+    if need.promised_within:
+        limit = _format_limit(need.promised_within, need.promised_from)
+        text = _("promised within {limit}, and the clock runs until the case ends at {steps}")
+        yield text.format(limit=limit, steps=list_alternatives(_list_last_steps(journey, name)))
+        if not need.score_if_late:
+            yield _("a broken promise is counted, but customers do not mind it")
+    yield from describe_settings(journey, need, _NEED_PHRASES)
+    if deadline := need.deadline:
+        text = _("a case not closed within {limit} goes to {name}")
+        if deadline.outcome:
+            text = _("a case not closed within {limit} ends as {name}")
+        limit = _format_limit(deadline.after, deadline.start)
+        yield text.format(limit=limit, name=translate_name(deadline.outcome or deadline.to or ""))
+
+
+def _format_limit(limit: str, start: str | None) -> str:
+    days, is_working = parse_time_limit(limit)
+    if is_working:
+        time = translate_plural("{days} working day", "{days} working days", days).format(days=days)
+    else:
+        time = translate_plural("{days} calendar day", "{days} calendar days", days).format(days=days)
+    text = _("{time} of completing {step}") if start else _("{time} of the first contact")
+    return text.format(time=time, step=translate_name(start or ""))
+
+
+def _list_last_steps(journey: Journey, need: str) -> list[str]:
+    """Return the steps at which a case can end while its promise is running."""
+    points, settings = journey.touchpoints, journey.needs[need]
+    starts = [settings.promised_from or settings.start, *settings.entry_points[1:]]
+    later = find_reachable_nodes(starts, lambda name: find_all_targets(points[name]))
+    parallel = {name for point in points.values() for name in point.in_parallel}
+    exits = (
+        name
+        for name, _position, rule in iter_reachable_rules(journey, need)
+        if LEAVE in dict(rule.targets) and (rule.outcome or name not in parallel)
+    )
+    return [name for name in dict.fromkeys(exits) if name in later]
+
+
+def _describe_outcome(journey: Journey, outcome: CaseOutcome) -> Iterator[str]:
+    if outcome.kind:
+        yield _(_KINDS[outcome.kind])
+    yield from describe_settings(journey, outcome, _OUTCOME_PHRASES)

@@ -1,0 +1,222 @@
+"""The parts of which the read-back is made: lines, lists, and a map's values in words."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import product
+from string import Formatter
+from typing import Any, NamedTuple
+
+from pydantic import BaseModel
+
+from journeysim.errors import format_inline_value
+from journeysim.journey.checks.day_texts import format_days_heading
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.shift_work import to_day_keys
+from journeysim.journey.schema.sketch import DEFAULT_CV
+from journeysim.journey.yaml.keys import get_facts
+from journeysim.language import _, gettext_noop, translate_name
+from journeysim.utils.units import MINUTES_PER_DAY, format_duration, format_time
+
+Kinds = list[tuple[str, str]]
+"""Combinations of a segment and a need."""
+_MAX_LISTED = 6
+_MAX_ENTRIES = 10
+"""The length of the longest timetable that is written out."""
+_FAMILIES = {
+    "exponential": gettext_noop("exponential"),
+    "normal": gettext_noop("normal"),
+    "lognormal": gettext_noop("lognormal"),
+    "gamma": gettext_noop("gamma"),
+    "erlang": gettext_noop("Erlang"),
+    "weibull": gettext_noop("Weibull"),
+}
+
+
+class Line(NamedTuple):
+    """One statement of the read-back."""
+
+    text: str
+    folded: str = ""  # the name that can stand for it in a long section; empty if it is always shown
+
+
+def join_clauses(name: str, clauses: Iterable[str]) -> str:
+    """Return a name followed by the clauses about it."""
+    return _("{part}: {option}").format(part=translate_name(name), option=_("; ").join(clauses))
+
+
+def group_alike(clauses_by_name: Mapping[str, Iterable[str]]) -> Iterator[Line]:
+    """Yield one line for all names with the same clauses, and none for those without any."""
+    alike = defaultdict[tuple[str, ...], list[str]](list)
+    for name, clauses in clauses_by_name.items():
+        alike[*clauses].append(name)
+    for said, names in alike.items():
+        if said:
+            yield Line(join_clauses(list_briefly(names), said), list_briefly(names))
+
+
+def list_briefly(names: Iterable[str], separator: str = "") -> str:
+    """Join the first few names, by default with commas, and count the rest."""
+    shown = [*map(translate_name, names)]
+    if (more := len(shown) - _MAX_LISTED) > 1:
+        shown[_MAX_LISTED:] = [_("{n} others").format(n=more)]
+    return (separator or _(", ")).join(shown)
+
+
+def list_alternatives(names: Iterable[str]) -> str:
+    """Join names of which any one will do."""
+    return list_briefly(names, _(" or "))
+
+
+def add_details(text: str, details: Iterable[str]) -> str:
+    """Return a text followed by its details in brackets, if it has any."""
+    listed = _(", ").join(filter(None, details))
+    return _("{move} ({limits})").format(move=text, limits=listed) if listed else text
+
+
+def describe_settings(
+    journey: Journey, part: BaseModel | None, phrases: Mapping[str, str], kinds: Kinds | None = None
+) -> Iterator[str]:
+    """Yield the phrase for each attribute of a part of the map that does not have its default.
+
+    A phrase's placeholder, if it has one, says how to format the value, as in ``{share} stay away``.
+    """
+    if part is None:
+        return
+    formats: dict[str, Callable[[Any], str]] = {
+        "n": "{:,g}".format,
+        "signed": "{:+g}".format,
+        "share": lambda share: f"{100 * share:g}%",
+        "money": lambda amount: f"{amount:,.10g} {journey.currency}".strip(),
+        "time": format_minutes,
+        "name": translate_name,
+        "names": list_briefly,
+        "timetable": format_timetable,
+    }
+    for attribute, phrase in phrases.items():
+        field, value = type(part).model_fields[attribute], getattr(part, attribute)
+        if value == field.default:
+            continue
+        if isinstance(value, Distribution):
+            usual = "exponential" if "exponential" in get_facts(field).roles else "gamma"
+            yield _(phrase).format(time=format_lengths(value, kinds or list_all_kinds(journey), usual))
+        else:
+            keys = (key for _text, key, *_rest in Formatter().parse(phrase) if key)
+            yield _(phrase).format(**{key: formats[key](value) for key in keys})
+
+
+def list_all_kinds(journey: Journey) -> Kinds:
+    """Return every combination of a segment and a need."""
+    return [*product(journey.segments, journey.needs)]
+
+
+def format_number(number: float) -> str:
+    """Round an expected number."""
+    return f"{number:,.0f}" if number >= 10 else f"{number:.2g}"
+
+
+def format_share(share: float) -> str:
+    """Round an expected share to a percentage."""
+    return f"{format_number(round(100 * share, 1))}%"
+
+
+def format_range(ascending: Iterable[str]) -> str:
+    """Return the first and the last value, or only one if they read the same."""
+    low, *higher = dict.fromkeys(ascending)
+    return _("{low} to {high}").format(low=low, high=higher[-1]) if higher else low
+
+
+def format_minutes(minutes: float) -> str:
+    """Format a duration, rounded in the unit in which it is shown."""
+    if minutes < 0:
+        return f"-{format_minutes(-minutes)}"
+    unit = next(
+        (unit for unit in (MINUTES_PER_DAY, 60) if minutes >= 2 * unit), 1 if minutes >= 1 else 1 / 60
+    )
+    return format_duration(float(f"{minutes / unit:.3g}") * unit)
+
+
+def format_lengths(
+    duration: Distribution, kinds: Kinds, usual: str = "gamma", form: Callable[[float], str] = format_minutes
+) -> str:
+    """Format the means of a duration, and its spread unless that is the ``usual`` one of a plain duration."""
+    means = _format_means(duration, kinds, form)
+    if usual == "exponential":  # which varies too widely for the mean to pass as typical
+        means = _("{time} on average").format(time=means)
+    spreads = dict.fromkeys(_describe_spread(duration.resolve(*kind), usual, form) for kind in kinds)
+    return add_details(means, [list_alternatives(filter(None, spreads))])
+
+
+def _format_means(duration: Distribution, kinds: Kinds, form: Callable[[float], str]) -> str:
+    """Format the mean of a duration, by need or segment if it differs among some kinds of customer."""
+    means = {kind: form(duration.mean_min(*kind)) for kind in kinds}
+    if len({*means.values()}) == 1:
+        return means[kinds[0]]
+    by_need = {need: mean for (_segment, need), mean in means.items()}
+    by_segment = {segment: mean for (segment, _need), mean in means.items()}
+    if all(by_need[need] == mean for (_segment, need), mean in means.items()):
+        named = by_need
+    elif all(by_segment[segment] == mean for (segment, _need), mean in means.items()):
+        named = by_segment
+    else:
+        named = {list_briefly(kind, "/"): mean for kind, mean in means.items()}
+    alike = {mean: [name for name in named if named[name] == mean] for mean in named.values()}
+    text = _("{mean} for {names}")
+    return list_briefly(text.format(mean=mean, names=list_alternatives(alike[mean])) for mean in alike)
+
+
+def _describe_spread(duration: Distribution, usual: str, form: Callable[[float], str]) -> str:
+    family, params = duration.family, duration.params
+    if family == "constant":
+        return _("fixed") if params and usual != family else ""
+    if family == "mixture":
+        is_even = all(part.of.constant is not None and part.share == params[0].share for part in params)
+        if is_even:  # a range of whole days
+            return format_range(map(form, sorted(part.of.constant for part in params)))
+        parts = ((part.share, format_lengths(part.of, [("", "")], "constant", form)) for part in params)
+        return list_briefly(f"{format_share(share)} {text}" for share, text in parts)
+    if family == "empirical":
+        return _("as observed in {file}").format(file=params.file) if params.file else _("as observed")
+    if family in ("uniform", "triangular"):
+        text = format_range(map(form, (params.low_min, params.high_min)))
+        if family == "uniform":
+            return text
+        return _("{range}, most often {time}").format(range=text, time=form(params.mode_min))
+    given = params.model_dump(by_alias=True, exclude_none=True)
+    if family == usual and (family == "exponential" or given.get("cv") == DEFAULT_CV):
+        return ""
+    figures = [f"{key} {given[key]:.3g}" for key in ("cv", "sigma", "shape", "k") if key in given]
+    figures += [f"{key} {form(given[key])}" for key in ("median", "scale", "sd") if key in given]
+    return _(", ").join([_(_FAMILIES[family]), *figures])
+
+
+def format_timetable(value: Any, form: Callable[[Any], str] = "{:,g}".format) -> str:
+    """Format a setting that can differ by day, by time of day or by both."""
+    if not isinstance(value, dict):
+        return form(value)
+    entries = sum(len(each) if isinstance(each, dict) else 1 for each in value.values())
+    if entries > _MAX_ENTRIES:
+        return _("a timetable of {n} entries (see --calendar)").format(n=entries)
+    parts = []
+    for key, each in value.items():
+        text = format_timetable(each, form)
+        if isinstance(key, int):
+            parts.append(_("{value} from {time}").format(value=text, time=format_time(key)))
+        elif isinstance(each, dict):
+            parts.append(add_details(format_days_heading(key), [text]))
+        else:
+            parts.append(f"{format_days_heading(key)} {text}")
+    return _(", ").join(parts)
+
+
+def format_file(section: BaseModel, *omitted: str) -> str:
+    """Return the name of a data file, with the keys that say how to read it as they are written."""
+    keys = section.model_dump(by_alias=True, exclude_defaults=True, exclude={*omitted})
+    return add_details(keys.pop("file"), (f"{key}: {format_inline_value(keys[key])}" for key in keys))
+
+
+def format_days(days: str | Iterable[str]) -> str:
+    """Format one set of days, such as ``mon-fri``, or a list of them."""
+    return list_briefly(map(format_days_heading, to_day_keys(days)))

@@ -1,0 +1,139 @@
+"""The lines in which ``check`` reads back a map's staff groups, their shifts and their contracts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from journeysim.cli.texts.phrases import (
+    Line,
+    add_details,
+    describe_settings,
+    format_days,
+    format_file,
+    format_minutes,
+    format_range,
+    format_timetable,
+    group_alike,
+    join_clauses,
+    list_briefly,
+)
+from journeysim.journey.calendar.days import format_span
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.recorded_days import is_roster_unchanged
+from journeysim.journey.schema.servers import RosterFile, StaffGroup
+from journeysim.journey.schema.shift_work import Employee, Shift
+from journeysim.language import _, gettext_noop, translate_name, translate_plural
+from journeysim.tables.cell_dates import Span
+from journeysim.utils.units import MINUTES_PER_DAY, format_end_time, format_time
+
+_GROUP_PHRASES = {
+    "sickness_rate": gettext_noop("{share} are off sick"),
+    "time_factor": gettext_noop("service times ×{n}"),
+    "attentive_share": gettext_noop("attentive to {share} of customers"),
+}
+_BREAKDOWN_PHRASES = {
+    "uptime": gettext_noop("a breakdown after {time}"),
+    "repair": gettext_noop("repaired in {time}"),
+}
+_THRESHOLD_PHRASES = {
+    "from_length": gettext_noop("once {n} are waiting"),
+    "from_wait_min": gettext_noop("once a customer has waited {time}"),
+}
+_CONTRACT_PHRASES = {
+    "hours": gettext_noop("{n} hours a week"),
+    "also": gettext_noop("can also work as {names}"),
+}
+
+
+def describe_staff(journey: Journey) -> Iterator[Line]:
+    """Yield each group's number on duty, duties and cost, followed by its shifts and contracts."""
+    for name, group in journey.staff.items():
+        cost = f"{group.cost_per_hour:,g} {journey.currency}".strip()
+        clauses = [
+            *_describe_roster(journey, name),
+            *_describe_duties(journey, group),
+            _("{cost} an hour each").format(cost=cost) if group.cost_per_hour else _("no cost"),
+        ]
+        yield Line(join_clauses(name, clauses))
+        for label, shift in (group.shifts or {}).items():
+            title = _("{group}, shift {name}").format(group=translate_name(name), name=translate_name(label))
+            yield Line(join_clauses(title, _describe_shift(shift)), label)
+        people = (group.people or {}).items()
+        for line in group_alike({person: _describe_contract(journey, each) for person, each in people}):
+            yield line._replace(text=_(", ").join((translate_name(name), line.text)))
+
+
+def _describe_roster(journey: Journey, name: str) -> Iterator[str]:
+    group, counts = journey.staff[name], journey.counts_on_duty(name) or (0,)
+    if group.kind == "machine":
+        size = translate_plural("{n} machine", "{n} machines", counts[-1])
+    else:
+        size = translate_plural("{n} person on duty", "{n} people on duty", counts[-1])
+    yield size.format(n=format_range(map(str, counts)))
+    if isinstance(group.count, RosterFile | dict):
+        yield _format_count(group.count)
+    if group.count and group.shifts:
+        yield _("count and shifts are added up")
+    if group.more:
+        yield _("extra staff: {timetable}").format(timetable=format_timetable(group.more, "{:+}".format))
+    if group.absent:
+        absent = format_timetable(group.absent, _format_people)
+        yield _("absent: {timetable}").format(timetable=absent)
+    if journey.recorded and (recorded := journey.recorded.staff.get(name)):
+        written = journey.document.data
+        if is_roster_unchanged(written["staff"][name], written["recorded"]["staff"][name]):
+            yield _("on recorded days: {roster}").format(roster=_format_count(recorded.count))
+
+
+def _format_count(count: object) -> str:
+    if isinstance(count, RosterFile):
+        return _("rostered in {file}").format(file=format_file(count, "instead_of"))
+    return format_timetable(count)
+
+
+def _format_people(people: int | tuple[str, ...]) -> str:
+    if isinstance(people, int):
+        return translate_plural("{n} person", "{n} people", people).format(n=people)
+    return list_briefly(people)
+
+
+def _describe_duties(journey: Journey, group: StaffGroup) -> Iterator[str]:
+    """Yield which queues a group prefers or only helps with, and how fast and reliably it works."""
+    if len(group.serves) > 1 and group.takes == "by_preference":
+        yield _("{queue} first").format(queue=translate_name(group.serves[0]))
+        yield from (_("then {names}").format(names=translate_name(name)) for name in group.serves[1:-1])
+    for _loc, queue, threshold in group.served_from():
+        if limits := _(" or ").join(describe_settings(journey, threshold, _THRESHOLD_PHRASES)):
+            yield _("help at {queue} only {limits}").format(queue=translate_name(queue), limits=limits)
+    yield from describe_settings(journey, group, _GROUP_PHRASES)
+    if rule := group.speeds_up:
+        text = _("service times ×{factor:g} once {n} are waiting")
+        yield text.format(factor=rule.time_factor, n=rule.from_length)
+    yield from describe_settings(journey, group.breakdown, _BREAKDOWN_PHRASES)
+
+
+def _describe_shift(shift: Shift) -> Iterator[str]:
+    yield _format_people(shift.people)
+    yield " ".join([format_days(shift.on), *([format_span(shift.hours)] if shift.hours else [])])
+    if shift.not_on:
+        yield _("except {days}").format(days=format_days(shift.not_on))
+    if shift.break_min:
+        text = _("breaks of {time}").format(time=format_minutes(shift.break_min))
+        yield add_details(text, [format_span(shift.between)] if shift.between else [])
+
+
+def _describe_contract(journey: Journey, employee: Employee) -> Iterator[str]:
+    yield from describe_settings(journey, employee, _CONTRACT_PHRASES)
+    if isinstance(employee.on, dict):
+        yield format_timetable(employee.on, _format_availability)
+    elif employee.on != "every day":
+        yield format_days(employee.on)
+
+
+def _format_availability(window: Span) -> str:
+    start, end = window
+    if start == end:
+        return _("day off")
+    if end < 2 * MINUTES_PER_DAY:
+        return format_span(window) if start else _("until {time}").format(time=format_end_time(end))
+    return _("from {time}").format(time=format_time(start)) if start else _("all day")
