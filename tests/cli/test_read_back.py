@@ -118,6 +118,20 @@ def test_plain_map_gets_no_line_about_what_it_does_not_use():
     assert sum(lengths.values()) == 11
 
 
+def test_share_is_named_if_the_next_steps_volume_does_not_show_it(check):
+    steps = {"desk": DESK | {"next": {"advice": 0.25, "leave": 0.75}}, "advice": {"service_time": "1 min"}}
+    assert "then" not in check(touchpoints=steps)[0]
+    door = {"door": {"next": {"desk": 0.5, "advice": 0.5}}}
+    assert "then advice (25%) or the end (75%)" in check(touchpoints=door | steps)[0]
+
+
+def test_blame_is_either_in_the_scoring_or_not_used(check):
+    text = check(touchpoints={"desk": DESK | {"blame": "product"}})[0]
+    assert ("Not used touchpoints.desk.blame" in text, "blamed on the product" in text) == (True, False)
+    text = check(touchpoints={"desk": DESK | {"blame": "product", "failure_rate": 0.1}})[0]
+    assert ("Not used" in text, "blamed on the product" in text) == (False, True)
+
+
 def test_priority_is_either_in_the_order_of_service_or_not_used(check):
     segments = {"gold": {"share": 0.2, "priority": 0}, "plain": {"share": 0.8}}
     text, warnings = check(segments=segments)

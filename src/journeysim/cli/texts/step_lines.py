@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import pairwise
 
 import numpy as np
@@ -26,10 +26,11 @@ from journeysim.cli.texts.phrases import (
 from journeysim.experience.parameters import WaitingRules
 from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.checks.enquiries import add_enquiry_steps
-from journeysim.journey.checks.routes import compute_case_state_steps
+from journeysim.journey.checks.routes import compute_case_state_steps, find_all_targets
 from journeysim.journey.checks.withdrawals import get_delay
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule, RuleCondition, Touchpoint
+from journeysim.journey.yaml.document import format_loc
 from journeysim.language import _, gettext_noop, translate_name, translate_plural
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, format_duration
 
@@ -48,13 +49,16 @@ _UNUSUAL_PHRASES = {
     "same_server": gettext_noop("no new wait with the same server"),
     "wrap_up": gettext_noop("{time} of wrap-up"),
 }
-_KANO_PHRASES = {
-    "must_be": gettext_noop("good service is taken for granted"),
-    "attractive": gettext_noop("an extra that can only please"),
-}
-_BLAME_PHRASES = {
-    "staff": gettext_noop("bad service is blamed on the staff"),
-    "product": gettext_noop("bad service is blamed on the product"),
+_SCORING_PHRASES: dict[str, dict[object, str]] = {
+    "moment_of_truth": {True: gettext_noop("a moment of truth, which weighs more")},
+    "kano": {
+        "must_be": gettext_noop("good service is taken for granted"),
+        "attractive": gettext_noop("an extra that can only please"),
+    },
+    "blame": {
+        "staff": gettext_noop("bad service is blamed on the staff"),
+        "product": gettext_noop("bad service is blamed on the product"),
+    },
 }
 _SEGMENT_PHRASES = {
     "acceptable_wait": gettext_noop("an acceptable wait of {time}"),
@@ -110,12 +114,15 @@ def _describe_start(journey: Journey, name: str) -> Iterator[str]:
 
 def _describe_next(journey: Journey, name: str, following: str, kinds: Kinds) -> Iterator[str]:
     """Yield what follows a service, unless it is the next line, whose volume shows how many go there."""
-    rules = journey.touchpoints[name].get_rules("next")
-    is_parallel = any(name in point.in_parallel for point in journey.touchpoints.values())
+    points, rules = journey.touchpoints, journey.touchpoints[name].get_rules("next")
     targets = {to for rule in rules for to, _share in rule.targets} or {LEAVE}
-    is_plain = not any(rule.when or rule.after or rule.keep_server or rule.outcome for rule in rules)
-    goes_on = targets | {LEAVE} == {following, LEAVE}
-    if not (is_plain and (goes_on or (is_parallel and targets == {LEAVE}))):
+    if targets == {following, LEAVE} and following != LEAVE:
+        sources = [other for other, point in points.items() if following in find_all_targets(point)]
+        is_evident = sources == [name] and all(need.start != following for need in journey.needs.values())
+    else:
+        is_parallel = any(name in point.in_parallel for point in points.values())
+        is_evident = targets == {LEAVE if is_parallel else following}
+    if not is_evident or any(rule.when or rule.after or rule.keep_server or rule.outcome for rule in rules):
         yield _("then {names}").format(names=_describe_route(rules, kinds, is_served=True) or _("the end"))
 
 
@@ -222,13 +229,13 @@ def _format_delay(rule: RoutingRule, kinds: Kinds) -> str:
     return format_lengths(get_delay(rule), kinds, "constant", form)
 
 
-def describe_scoring(journey: Journey, rules: WaitingRules) -> Iterator[Line]:
-    """Yield which steps and customers are scored in a way of their own."""
+def describe_scoring(journey: Journey, rules: WaitingRules, unused: Collection[str]) -> Iterator[Line]:
+    """Yield which steps and customers are scored in a way of their own, except by the ``unused`` paths."""
     if forms := _find_long_forms(journey, rules.own_work_free) if rules.own_work else []:
         text = _("{share} of the time beyond {time} a visit at forms and machines counts as waiting")
         clause = text.format(share=format_share(rules.own_work), time=format_minutes(rules.own_work_free))
         yield Line(join_clauses(list_briefly(forms), [clause]))
-    yield from group_alike({name: _list_scoring(point) for name, point in journey.touchpoints.items()})
+    yield from group_alike({name: _list_scoring(journey, name, unused) for name in journey.touchpoints})
     by_segment = {
         name: describe_settings(journey, segment, _SEGMENT_PHRASES, [(name, need) for need in journey.needs])
         for name, segment in journey.segments.items()
@@ -246,10 +253,9 @@ def _find_long_forms(journey: Journey, free_min: float) -> list[str]:
     return [name for name in minutes if minutes[name]] if sum(minutes.values()) > free_min else []
 
 
-def _list_scoring(point: Touchpoint) -> Iterator[str]:
-    if point.moment_of_truth:
-        yield _("a moment of truth, which weighs more")
-    if point.kano in _KANO_PHRASES:
-        yield _(_KANO_PHRASES[point.kano])
-    if point.blame:
-        yield _(_BLAME_PHRASES[point.blame])
+def _list_scoring(journey: Journey, name: str, unused: Collection[str]) -> Iterator[str]:
+    point = journey.touchpoints[name]
+    for key, phrases in _SCORING_PHRASES.items():
+        path = format_loc(journey.document.spell(("touchpoints", name, key)))
+        if (phrase := phrases.get(getattr(point, key))) and not any(each.endswith(path) for each in unused):
+            yield _(phrase)
