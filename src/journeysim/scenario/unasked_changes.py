@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date
-from functools import partial
 from itertools import groupby
 from statistics import fmean
 from typing import Any
@@ -27,6 +26,7 @@ from journeysim.market.settings import MarketFile
 from journeysim.scenario.hint_lines import format_lines, format_path, format_value
 from journeysim.scenario.misread_changes import find_misreadings
 from journeysim.scenario.replacements import Loss, Overreach, Replacement, try_to_build
+from journeysim.scenario.roster_effects import find_roster_effects
 from journeysim.scenario.typed_changes import find_adjustment, is_relative, to_saved_value
 
 _MAX_LISTED = 4
@@ -71,12 +71,14 @@ def inspect_map_edits(
             replacement = Replacement(before, after, original=original)
             if losses := [each for each in replacement.losses if not _is_named(each, named)]:
                 yield Overreach(patch, losses, replacement.lines)
-            yield from _find_added_staff(edit, journey, named)
             yield from _find_overridden_patience(edit)
         if all(each.patch.parts != patch.parts for each in edits[number + 1 :]):
             yield from find_misreadings(edit, journey)
     for is_own, layer in groupby(edits, lambda each: each.patch.is_own):
-        yield from _find_changed_bookings([*layer], journey, keeps_demand=is_own)
+        own = [*layer]
+        paths = [tuple(each.parts) for each in patches if each.is_own >= is_own]
+        yield from find_roster_effects(own, journey, paths)
+        yield from _find_changed_bookings(own, journey, keeps_demand=is_own)
 
 
 def inspect_market_changes(market: Any, patches: Sequence[Patch]) -> Iterator[Overreach]:
@@ -129,37 +131,6 @@ def list_real_removals(entry: Mapping[str, Any]) -> list[str]:
 
 def _is_named(loss: Loss, paths: Iterable[Loc]) -> bool:
     return overlaps_any(loss.path, [path for path in paths if path])
-
-
-def _find_added_staff(edit: Edit, journey: Journey, named: Sequence[Loc]) -> Iterator[Overreach]:
-    """Yield the groups that a new name in ``served_by`` creates, and a count that remains beside shifts."""
-    patch, before, after = edit
-    staff = get_entries(before.data, "staff")
-    for name in get_entries(after.data, "staff"):
-        loc = ("staff", name)
-        if name not in staff and journey.document.is_default(loc) and not overlaps_any(loc, named):
-            effect = lazy_format("adds one unpaid employee as the new group {}", name)
-            hint = partial(_suggest_group, loc)
-            yield Overreach(patch, [Loss(loc, None, effect, is_removable=False)], {}, hint)
-        count = (*loc, "count")
-        is_first_roster = patch.parts == [*loc, "shifts"] and "shifts" not in get_entries(staff, name)
-        if is_first_roster and get_nested(journey.document.data, count) and not overlaps_any(count, named):
-            effect = lazy_format("keeps {}, so that the staff add up", format_path(count))
-            hint = partial(_suggest_roster, loc, next(iter(patch.value)))
-            yield Overreach(patch, [Loss(count, None, effect)], {}, hint)
-
-
-def _suggest_group(group: Loc, prefix: str) -> str:
-    line = f"{prefix}{format_path(group)}: {{count: 1, cost_per_hour: 25}}"
-    return lazy_format("name an existing group, or add {}", line)
-
-
-def _suggest_roster(group: Loc, shift: str, prefix: str) -> str:
-    return lazy_format(
-        "to replace these staff, add {}; to add a shift, set {}",
-        f"remove: [{prefix}{format_path((*group, 'count'))}]",
-        prefix + format_path((*group, "shifts", shift)),
-    )
 
 
 def _find_overridden_patience(edit: Edit) -> Iterator[Overreach]:

@@ -1,5 +1,9 @@
 """A change that does more than was typed says so, with lines that work when they are followed."""
 
+import re
+from datetime import date
+from textwrap import indent
+
 import pytest
 from tests.support.commands import journeysim as command
 
@@ -7,9 +11,11 @@ import journeysim
 from journeysim.answer.recommendation import describe_verdict
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.errors import InputWarning
+from journeysim.journey.checks.duties import list_daily_work
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.language import use_language
 from journeysim.scenario.revisions import apply_arguments
+from journeysim.scenario.scenario_loader import parse_scenario
 
 MAP = """
 journey: Harbour
@@ -195,3 +201,71 @@ def test_changed_bookings_count_only_the_slots_that_are_taken():
     ).unasked_changes
     (change,) = journeysim.what_if(journey, {"Today": {}, "One": {"staff.advisers.count": 1}}).unasked_changes
     assert change.effect == "changes the bookings from 32 to 16 a day"
+
+
+CONTRACTS = """
+journey: Quay
+hours: {mon-fri: 09:00-17:00, sat: 09:00-12:00}
+arrivals: 3 per hour
+staff:
+  clerks: {cost_per_hour: 30, people: {Ida: 18, Jon: 18}}
+  hosts: {people: {Al: 20, Bo: 6}, shifts: {all: {people: Al, on: mon-sat}, extra: {people: Bo, on: mon}}}
+touchpoints: {desk: {served_by: [clerks, hosts], service_time: 5 min}}
+"""
+
+
+def load_contracts(changes):
+    return journeysim.what_if(read(CONTRACTS), {"Today": {}, "New": {"set": changes}})
+
+
+def sum_clerks_hours(option, day):
+    works = list_daily_work(option.journey, "clerks", day)
+    return sum(end - start for work in works for start, end in work.spans) / 60
+
+
+@pytest.mark.parametrize(
+    ("typed", "hours", "day", "added"),
+    [
+        ("shifts.noon: {people: 1, on: mon-fri, hours: 11:00-14:00}", 15, date(2027, 1, 5), 3),
+        ("shifts: {noon: {people: 1, on: mon-fri, hours: 11:00-14:00}}", 15, date(2027, 1, 5), 3),
+        ("shifts.early: {people: 2, on: fri-sat, hours: 09:00-11:00}", 8, date(2027, 1, 9), 4),
+        ("shifts.help: {people: 1, on: every day}", 43, date(2027, 1, 9), 3),
+        ("shifts.once: {people: 1, on: 2027-02-13}", 3, date(2027, 2, 13), 3),
+    ],
+)
+def test_first_shift_takes_contracts_off_the_roster_and_the_offered_line_adds_it(typed, hours, day, added):
+    (found,) = load_contracts(read(f"staff.clerks.{typed}")).unasked_changes
+    assert found.to_document()["effect"] == (
+        f"takes Ida and Jon off the roster, so that the group works {hours} instead of 36 hours a week"
+    )
+    line, journey = re.match(r"write (.*) instead", found.hint)[1], indent(CONTRACTS, "  ")
+    mended = parse_scenario(f"scenario: S\njourney:{journey}options: {{Today: {{}}, New: {{{line}}}}}")
+    assert not mended.warnings
+    before, after = (sum_clerks_hours(option, day) for option in mended.options)
+    assert after - before == added
+
+
+def test_shift_for_one_employee_takes_the_others_off_until_they_have_shifts_too():
+    first = {"staff.clerks.shifts.early": {"people": "Ida", "on": "mon-wed"}}
+    (found,) = load_contracts(first).unasked_changes
+    assert found.effect.startswith("takes Jon off")
+    assert found.hint == "to plan the whole roster, give each of them a shift too"
+    second = {"staff.clerks.shifts.late": {"people": "Jon", "on": "thu-sat"}}
+    assert not load_contracts(first | second).unasked_changes
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "staff.clerks.count: 1",
+        "staff.clerks.count: '+1'",
+        "staff.clerks.people.Kim: 12",
+        "staff.clerks.people.Jon: 6",
+        "staff.clerks.shifts: {all: {people: 1, on: mon-sat}}",
+        "hours.sat: closed",
+        "staff.hosts.shifts.extra.people: 1",
+        "staff.hosts.shifts.noon: {people: 1, on: tue}",
+    ],
+)
+def test_intended_change_of_staff_with_contracts_is_silent(typed):
+    assert not load_contracts(read(typed)).unasked_changes
