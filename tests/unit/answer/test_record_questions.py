@@ -253,3 +253,31 @@ def test_variants_answer_from_their_own_records(tmp_path):
     assert 'Under "Usual": The longest wait is' in done.stdout
     usual, patient = map(float, re.findall(r"longest wait, min.* ([\d.]+)$", done.stdout, re.MULTILINE))
     assert patient > usual
+
+
+def test_by_day_means_the_same_types_of_day_for_stored_figures_and_records():
+    peaked = TOWN.replace("12 per hour", "{per_hour: 6, day_factor: {15th: 2}}").replace(
+        "months: 4", "months: 1"
+    )
+    run = journeysim.run(parse_scenario(peaked), jobs=1, steps=False)
+
+    def read_groups(question):
+        table = run.table(question).filter(option="Today")
+        return dict(zip(table["group"], table["value"], strict=True))
+
+    stories, cases = read_groups("bad stories by day"), read_groups("cases by day")
+    assert [*stories] == [*read_groups("wait by day")] == ["all", "15th", "mon-fri"]
+    assert stories["15th"] + stories["mon-fri"] == pytest.approx(stories["all"])
+    assert cases["15th"] > 1.5 * cases["mon-fri"]
+    assert [*read_groups("bad stories by weekday")] == ["all", "Mon", "Tue", "Wed", "Thu", "Fri"]
+
+
+def test_by_day_gives_the_weekdays_if_all_days_are_alike():
+    run = simulate_town()
+    assert run.table("bad stories by day").equals(run.table("bad stories by weekday"))
+
+
+@pytest.mark.parametrize("question", ["customers at month 36", "wait in month 36", "第36个月的客户数"])
+def test_a_month_beyond_the_run_names_the_flag_that_reaches_it(question):
+    said = " ".join(str(simulate_town().ask(question)).split())
+    assert "The run ends with month 4, so run the scenario with --months 36." in said

@@ -259,7 +259,7 @@ def test_every_measure_and_dimension_is_answered_with_the_headline_total(town):
     pairs += [Question("bad stories", dimension="branch"), Question("cases", dimension="path")]
     tables = ask(town, *(each for each in pairs if can_answer(town, each)))
     assert {each.reading.measure for each in tables} == {*MEASURES}
-    assert {each.reading.dimension for each in tables} == {*DIMENSIONS}
+    assert {each.question.dimension for each in tables} == {*DIMENSIONS}
     for table in tables:
         assert not table.is_empty, table.question
         restored = RecordTable.from_document(json.loads(json.dumps(table.to_document(), allow_nan=False)))

@@ -49,10 +49,16 @@ def name_closed_days(scenario: Scenario, option: Option, apart_from: Collection[
     return name_dates(frozenset(closed), sorted(usual), option.journey) if closed else ""
 
 
+def classify_run_days(scenario: Scenario) -> dict[date, str]:
+    """Return the type of each simulated date, under which the metrics by day are stored."""
+    market = scenario.baseline_option.market
+    return classify_days(scenario) if market is None else market.kinds_of_days
+
+
 def _group_dates(scenario: Scenario) -> dict[tuple[str, str], set[date]]:
     """Return the dates of each type of day, and of each set of changed days, by scope and name."""
-    market, dates = scenario.baseline_option.market, defaultdict[tuple[str, str], set[date]](set)
-    for day, kind in (classify_days(scenario) if market is None else market.kinds_of_days).items():
+    dates = defaultdict[tuple[str, str], set[date]](set)
+    for day, kind in classify_run_days(scenario).items():
         dates["day", kind].add(day)
     return dates | {
         ("changed_days", each.name): {*each.dates} for each in find_changed_days(scenario).values()

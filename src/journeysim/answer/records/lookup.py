@@ -78,7 +78,9 @@ def _read_saved_table(run: ComparedRun, question: RecordQuestion) -> RecordTable
     if run.folder is not None:
         with suppress(OSError, ValueError, LookupError, TypeError):  # a damaged table is computed again
             return RecordTable.from_document(json.loads(_locate_table(run.folder, question).read_bytes()))
-    return None
+    # Earlier versions saved a question by day as one by weekday, which serves if a replay may fail.
+    is_former = question.dimension == "day" and (is_of_earlier_version(run) or run.has_own_rules)
+    return _read_saved_table(run, question._replace(dimension="weekday")) if is_former else None
 
 
 def _compute_tables(

@@ -46,6 +46,8 @@ def read_question(card: Scorecard, question: RecordQuestion) -> Reading | None:
     measure = MEASURES[question.measure]
     if question.dimension == "wait" and question.find_table() == CASES and _is_journey_of_days(card):
         question = question._replace(dimension="days")
+    if question.dimension == "day" and not card.baseline.by("day"):  # all days are of one type
+        question = question._replace(dimension="weekday")
     # Most stories follow a short wait, but only because most waits are short.
     is_rate = measure.allows(PER_100) and question.dimension in ("wait", "queue wait", "days")
     question = question._replace(statistic=question.statistic or (PER_100 if is_rate else measure.statistic))

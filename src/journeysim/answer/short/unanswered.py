@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from itertools import chain, product
 
@@ -12,6 +13,7 @@ from journeysim.answer.short.clauses import finish_sentence
 from journeysim.answer.short.replies import Reply, choose_records
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _, get_translations, join_sentences, translate_lazy
+from journeysim.market.settings import MAX_MONTHS
 from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.measures import MEASURES
 from journeysim.scenario.questions import Question, name_parts, parse_question
@@ -59,11 +61,20 @@ def _give_reason(card: Scorecard, question: Question, reply: Reply, nearest: Que
     needs_market = needs_market and figure.name not in _UNIT_COSTS
     if not card.has_market and (needs_market or (question.of_records and question.of_records.needs_market)):
         return _("That figure needs a market.")
+    if card.has_market and card.months < (month := _get_month(question)) <= MAX_MONTHS:
+        reason = _("The run ends with month {last}, so run the scenario with --months {month}.")
+        return reason.format(last=card.months, month=month)
     if question.part or question.name or (nearest and nearest.figure_words == question.figure_words):
         return ""
     if is_of_earlier_version(card.run):
         return _("Its map has nothing that this figure measures, or an earlier version saved it.")
     return _("Its map has nothing that this figure measures.")
+
+
+def _get_month(question: Question) -> int:
+    """Return the number of the month to which a question is limited, or 0."""
+    month = re.fullmatch(r"month (\d+)", question.name)
+    return int(month[1]) if month else 0
 
 
 def _get_figure(question: Question) -> MetricEntry:
