@@ -141,7 +141,7 @@ def _check_day_key(
     ``key_is_value`` means that the day key is the YAML value at ``loc``, not the YAML key.
     """
     for term in parse_day_terms(key, calendar.names):
-        if not calendar.is_known(term):
+        if not calendar.is_known(term) and ("day_types",) not in checker.invalid_locs:
             others = ("open", "close", "at_close") if loc[0] == "hours" else ()
             checker.error(
                 loc,
@@ -395,7 +395,8 @@ def _check_staff_names(checker: MapChecker) -> None:
         for key, absent in (group.absent or {}).items()
         if isinstance(absent, tuple)
     ]
-    for loc, people in named:
+    is_unreadable = any(loc[0] == "staff" and loc[2:] in ((), ("people",)) for loc in checker.invalid_locs)
+    for loc, people in () if is_unreadable else named:
         for name in people:
             if name not in names:
                 hint = suggest_name(name, names) or lazy_format("add {} under people", name)

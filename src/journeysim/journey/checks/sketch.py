@@ -127,7 +127,8 @@ def check_short_forms(checker: MapChecker) -> None:
                     (*loc, "served_by"), gettext_noop("this name creates another staff group"), group, hint
                 )
         in_queue = get_nested(data, ("queues", point.queue or "", "patience"))
-        if point.patience is not None and in_queue != get_nested(data, (*loc, "patience")):
+        is_known = not checker.has_invalid("staff", "serves") and checker.is_valid(*loc, "served_by")
+        if point.patience is not None and is_known and in_queue != get_nested(data, (*loc, "patience")):
             problem = "patience requires a queue that has no other patience"
             hint = "use served_by without queue, or set patience under queues instead"
             checker.error((*loc, "patience"), problem, hint=hint, key=True)

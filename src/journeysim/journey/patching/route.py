@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from itertools import takewhile
 from typing import Any
 
-from journeysim.errors import InputError, raise_if_problems
+from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.checks.closed_dates import get_closed_dates, mark_closed_dates
-from journeysim.journey.load import require_unedited, validate_map
+from journeysim.journey.load import require_unedited, validate_leniently, validate_map
 from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches
-from journeysim.journey.patching.edits import Edit, EditLog, order_changes, was_replaced
+from journeysim.journey.patching.edits import Edit, EditLog, list_spellings, order_changes, was_replaced
 from journeysim.journey.patching.maps import carry_recorded_days, drop_orphaned_measurements
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.short_forms import expand_percentages
 from journeysim.journey.schema.sketch import complete_map, to_short_map
 from journeysim.journey.schema.typed_values import respell_patch
-from journeysim.journey.yaml.document import Document
+from journeysim.journey.yaml.document import Document, FilePosition, get_nested, overlaps_any
 
 
 def load_changed_map(
@@ -63,10 +64,29 @@ def _change_map(before: Document, patch: Patch, log: EditLog) -> Document:
         after = drop_orphaned_measurements(before, apply_patches(before, (patch,)))
     except InputError as error:
         log.failed.append(patch)
-        log.problems += error.problems
+        earlier = find_earlier_faults(before, patch)
+        log.problems += error.problems if earlier is None else earlier
         return before
     log.edits.append(Edit(patch, before, after))
     return after
+
+
+def find_earlier_faults(before: Document, patch: Patch) -> list[Problem] | None:
+    """Return the errors of the invalid values on which a change builds, or None if there are no such values.
+
+    The list leaves out what the reader has refused, which is reported already.
+    """
+    _, problems, invalid_locs = validate_leniently(before, Journey)
+    paths = [tuple(path) for path in list_spellings(patch, before)]
+    # A change finds the items of a list by name, so it can mean any of them.
+    met = [
+        loc
+        for loc in invalid_locs
+        if overlaps_any((*takewhile(lambda key: isinstance(key, str), loc),), paths)
+    ]
+    places = {before.where(loc) for loc in met if get_nested(before.data, loc) is not None}
+    faults = [each for each in problems if FilePosition(each.file, each.line, each.column) in places]
+    return faults if faults or not before.refused.isdisjoint(met) else None
 
 
 def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable[str]) -> Journey:

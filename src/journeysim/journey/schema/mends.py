@@ -53,6 +53,8 @@ _CHOICES = {"Distribution": ("exponential", "gamma"), "LatenessDistribution": ()
 """The mappings that choose a family, with the families to suggest first."""
 _ANY_NAME = "NAME"
 _IN_DAYS = re.compile(r"\d.*(day|week|天|日|周)")
+_YEARLY_COSTS = ("cost_per_year", "annual_cost", "annual_salary", "salary_per_year", "年薪")
+_PAID_WEEKS, _FULL_TIME_HOURS = 52, 40
 
 
 class Mend(NamedTuple):
@@ -110,7 +112,8 @@ class UnknownKey:
             key = None
         if self.rest is None and not (key and self.section in _CHOICES) and (mend := self._rewrite()):
             return mend
-        if advice := KEY_ADVICE.get((self.section, self.name)) or self._build_ambiguity_hint():
+        advice = KEY_ADVICE.get((self.section, self.name))
+        if advice := advice or self._suggest_hourly_cost() or self._build_ambiguity_hint():
             return Mend(advice)
         home = None if is_synonym and suits and key not in taken else min(self._iter_homes(), default=None)
         if home and not (home.is_doubtful and (key or not self.fields)):
@@ -223,15 +226,22 @@ class UnknownKey:
         is_long = isinstance(self.value, str) and _IN_DAYS.search(self.value)
         is_wait = is_long and means(self.name, "service_time") and "without_customer" not in self.siblings
         if self.section == "Touchpoint" and (is_wait or means(self.name, "after")):
-            hint = lazy_format(
-                "service_time is time at work, and a wait between visits belongs on the route that leads "
-                "here, as in {}",
-                _format_entry("next", {"to": self.outer[-1], "after": self.value}),
-            )
-            if any(each.default == "order" for each in self.document.implied.values()):
-                return lazy_format("{}; every step but the last then needs a next", hint)
-            return hint
+            return suggest_delay(self.document, str(self.outer[-1]), self.value)
         return ""
+
+    def _suggest_hourly_cost(self) -> str:
+        """Return the hint for a staff group's yearly cost, or an empty string for any other key."""
+        if self.section != "StaffGroup" or self.name not in _YEARLY_COSTS:
+            return ""
+        if type(self.value) not in (int, float):
+            return KEY_ADVICE["StaffGroup", "salary"]
+        return lazy_format(
+            "replace {} with {}, which is one employee's yearly cost over {} weeks of {} hours",
+            self.name,
+            _format_entry("cost_per_hour", round(self.value / (_PAID_WEEKS * _FULL_TIME_HOURS), 2)),
+            _PAID_WEEKS,
+            _FULL_TIME_HOURS,
+        )
 
     def _explain_capacity(self, count: int) -> Mend:
         group = next((name for _, name in iter_names(self.siblings.get("served_by"))), self.outer[-1])
@@ -400,6 +410,32 @@ def suggest_path(
     """Return the hint for a change whose path, ``parts``, is unknown from ``loc`` on."""
     document = replace(document, data=with_nested(document.data, (*loc, *parts[len(loc) :]), value))
     return UnknownKey(document, model, loc, (*parts[len(loc) :],)).find_mend().hint
+
+
+def suggest_delay(document: Document, step: str, delay: Any) -> str:
+    """Return the hint for a wait between visits that is written in the step that follows it."""
+    hint = lazy_format(
+        "service_time is time at work, and a wait between visits belongs on the route that leads "
+        "here, as in {}",
+        _format_entry("next", {"to": step, "after": delay}),
+    )
+    if any(each.default == "order" for each in document.implied.values()):
+        return lazy_format("{}; every step but the last then needs a next", hint)
+    return hint
+
+
+def suggest_parallel_work(steps: Sequence[str]) -> str:
+    """Return the hint for a route that lists several steps, which are either all meant or a choice."""
+    first, *others = steps
+    shares = {name: f"{100 / len(steps):.10g}%" for name in steps}
+    return lazy_format(
+        "for work at the same time, lead only to {first} and give it {parallel}; each of these steps needs "
+        "lane: back and without_customer: true, only {first} has a next, and the map needs outcomes; "
+        "for a choice, write {shares}",
+        first=first,
+        parallel=_format_entry("in_parallel", others),
+        shares=format_inline_value(shares),
+    )
 
 
 def nest_parameters(value: Any, model: type[BaseModel] | None) -> dict[str, Any] | None:

@@ -32,9 +32,15 @@ from journeysim.journey.schema.field_types import (
     strip_union_tags,
 )
 from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
-from journeysim.journey.schema.mends import UnknownKey, is_valid_for, nest_parameters
+from journeysim.journey.schema.mends import (
+    UnknownKey,
+    is_valid_for,
+    nest_parameters,
+    suggest_delay,
+    suggest_parallel_work,
+)
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.touchpoints import LEAVE
+from journeysim.journey.schema.touchpoints import LEAVE, replace_working_days
 from journeysim.journey.yaml.document import (
     Document,
     Loc,
@@ -213,7 +219,9 @@ class MapChecker:
         Names listed in ``also`` are accepted too.
         """
         names = [*self.list_names(section), *also]
-        if name not in names and (section,) not in self.invalid_locs:
+        # A step with staff brings a queue of its own.
+        may_be_implied = section == "queues" and self.has_invalid("touchpoints", "served_by", "queue")
+        if name not in names and (section,) not in self.invalid_locs and not may_be_implied:
             hint = suggest_name(LEAVE if LEAVE in also and name.lower() in EXIT_WORDS else name, names)
             several = NAME_SEPARATOR.split(name)
             if len(several) > 1 and set(several) <= set(names):
@@ -338,7 +346,7 @@ def _convert_error_detail(
     )
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
-    hint = _build_value_hint(detail, document, model, loc)
+    hint = _suggest_other_key(document, loc, value) or _build_value_hint(detail, document, model, loc)
     problem = describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"])))
     return make_error(document, loc, problem, found, hint)
 
@@ -353,6 +361,21 @@ def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
         hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
     problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
     return make_error(document, loc[:-1], problem, hint=hint, key=True)
+
+
+def _suggest_other_key(document: Document, loc: Loc, value: Any) -> str:
+    """Return the hint for a value in a step that means what another key is for, or an empty string."""
+    if loc[:1] != ("touchpoints",):
+        return ""
+    is_names = isinstance(value, list) and len(value) > 1 and all(isinstance(each, str) for each in value)
+    if is_names and loc[2:3] == ("next",) and loc[-1] == "to" and LEAVE not in value:
+        return suggest_parallel_work(value)
+    units = set[str]()
+    replace_working_days(value, units)
+    if loc[2:3] == ("service_time",) and "working" in units:
+        _, written = _find_written(document, loc[:3])
+        return suggest_delay(document, str(loc[1]), written)
+    return ""
 
 
 def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], loc: Loc) -> str:

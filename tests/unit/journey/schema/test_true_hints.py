@@ -181,3 +181,45 @@ def test_a_misspelling_differs_by_letters_and_not_by_a_word():
     close = {"cuont": "count", "serviceTime": "service_time", "patient": "patience", "理财经里": "理财经理"}
     others = {"show_wait_time": "no_show_time", "uninformed": "informed", "exit": "next", "前台": "后台"}
     assert [name for name, known in (close | others).items() if is_misspelling(name, known)] == [*close]
+
+
+def find_only_hint(text):
+    (problem,) = list_problems(text)
+    return problem.hint
+
+
+def test_yearly_cost_of_staff_becomes_an_hourly_one():
+    hint = find_only_hint(add("cost_per_year: 41600", "3"))
+    assert find_only_hint(TEXT.replace("cost_once: 1", "staff.advisers.cost_per_year: 41600")) == hint
+    line = re.match(r"replace cost_per_year with (.+?),", hint)[1]
+    assert parse_scenario(add(line, "3")).baseline_option.journey.staff["advisers"].cost_per_hour == 20
+
+
+@pytest.mark.parametrize("days", ["5 working days", "3-5 working days"])
+def test_working_days_at_a_step_become_a_delay_before_it(days):
+    unstaffed = TEXT.replace("next: meet}", "next: post}\n    post: {TIME next: meet}")
+    line = find_only_hint(unstaffed.replace("TIME", f"service_time: {days},")).partition("as in ")[2]
+    journey = parse_scenario(
+        unstaffed.replace("TIME", "").replace("next: post", line)
+    ).baseline_option.journey
+    (rule,) = journey.touchpoints["apply"].next
+    assert (rule.to, rule.in_working_days) == ("post", True)
+
+
+def test_list_of_next_steps_becomes_parallel_work_or_a_choice():
+    steps = "next: {to: [value, score]}}\n    value: {next: meet}\n    score: {next: meet}"
+    listed = TEXT.replace("next: meet}", steps)
+    hint = find_only_hint(listed)
+    first, parallel, *keys, shares = re.fullmatch(
+        r".*lead only to (\w+) and give it (.+?); .* needs (.+) and (.+), only \1 has a next, "
+        r"and the map needs outcomes; for a choice, write (.+)",
+        hint,
+    ).groups()
+    assert not list_problems(listed.replace("[value, score]", shares))
+    followed = (
+        listed.replace("[value, score]", first)
+        .replace("value: {", f"value: {{{', '.join([parallel, *keys])}, ")
+        .replace("score: {next: meet", f"score: {{{', '.join(keys)}")
+        .replace("  touchpoints:", "  outcomes: {done: {kind: success}}\n  touchpoints:")
+    )
+    assert parse_scenario(followed).baseline_option.journey.touchpoints["value"].in_parallel == ("score",)
