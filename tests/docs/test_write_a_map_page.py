@@ -30,6 +30,7 @@ def list_further_lines(page):
 
 
 OF_BRANCHES = [name for name, text in SCENARIOS.items() if "nearest:" in text]
+ONLY_SHARED = ("market.", "measured.")
 FURTHER_LINES = [row for page in PAGES.values() for row in list_further_lines(page)]
 
 
@@ -56,7 +57,7 @@ def test_scenarios_draw_no_warning_and_every_option_saves_time(name, tmp_path):
 @pytest.mark.parametrize("name", [name for name in SCENARIOS if name not in OF_BRANCHES])
 def test_further_lines_change_the_results_of_their_example_without_a_warning(name):
     """A line that changes more than it names would draw a warning."""
-    lines = [line for example, line in FURTHER_LINES if example == name and not line.startswith("market.")]
+    lines = [line for example, line in FURTHER_LINES if example == name and not line.startswith(ONLY_SHARED)]
     journey = re.split(r"(?m)^(?:market|options):", SCENARIOS[name])[0]
     options = "".join(f"  line {number}: {{{line}}}\n" for number, line in enumerate(lines))
     scenario = parse_scenario(f"{journey}options:\n  Today: {{}}\n{options}", name, ROOT)
@@ -73,6 +74,30 @@ def test_market_lines_change_the_market_without_a_warning(name, line):
     assert not changed.warnings
     before, after = usual.baseline_option.market, changed.baseline_option.market
     assert (after.churn_per_year, *after.segment_share) != (before.churn_per_year, *before.segment_share)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "line"), [row for row in FURTHER_LINES if row[1].startswith("measured.")])
+def test_known_wait_is_compared_with_the_map(name, line, tmp_path):
+    file = tmp_path / "copy.yaml"
+    file.write_text(f"{SCENARIOS[name]}set: {{{line}}}", encoding="utf-8")
+    checked = journeysim("check", str(file), "--lang", "en", columns=200)
+    assert (checked.returncode, checked.stderr) == (0, "")
+    assert re.search(rf"measured.* {re.search(r'wait: (.+) min', line)[1]}(\.0)? min", checked.stdout)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "line"),
+    [
+        ("hotline", "touchpoints.menu.next: {call: 70%, leave: 30%}"),
+        ("热线", "touchpoints.语音导航.next: {人工服务: 55%, leave: 45%}"),
+    ],
+)
+def test_better_phone_menu_raises_satisfaction(name, line):
+    text = SCENARIOS[name].partition("options:")[0] + f"options: {{Today: {{}}, Better: {{{line}}}}}"
+    found = run(parse_scenario(text, name, ROOT), replications=4, jobs=1, steps=False)
+    assert found["Better"]["good_visits_fraction"] > found["Today"]["good_visits_fraction"] + 0.01
 
 
 def test_further_lines_name_the_examples():

@@ -8,10 +8,9 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.checks.outcomes import flag_valued_needs
 from journeysim.journey.checks.routes import compute_case_steps
-from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.market.customers.satisfaction import TYPICAL_CASES
 from journeysim.market.settings import MONTHS_PER_YEAR

@@ -246,7 +246,11 @@ def test_shares_are_required_unless_files_give_segment_and_need(folder: Folder) 
 def test_touchpoint_is_reachable_through_appointments(folder: Folder) -> None:
     data = branch(arrivals={"per_hour": 1})
     data["needs"] = {"cash": {"share": 1, "start": "desk"}, "loan": {"share": 0, "start": "room"}}
-    data["touchpoints"]["room"] = {"stage": "Advise", "service_time": {"constant": "10 min"}}
+    data["touchpoints"]["room"] = {
+        "stage": "Advise",
+        "blame": "staff",
+        "service_time": {"constant": "10 min"},
+    }
     assert folder.warnings(data) == ["no customers reach this touchpoint, because its probability is 0, "]
     folder.write("booked.csv", "slot,what", "09:15,loan")
     data["arrivals"]["appointments"] = {**BOOKED, "need": "what"}

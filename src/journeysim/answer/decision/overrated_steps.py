@@ -11,9 +11,8 @@ from journeysim.answer.decision.records import Finding, Key
 from journeysim.answer.decision.unfelt_times import Delay, iter_delays
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.schema.distributions import Distribution
-from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.scenario.scenario import Option
 

@@ -10,9 +10,8 @@ from typing import NamedTuple
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.checks.routes import find_all_targets
-from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import (
     LEAVE,

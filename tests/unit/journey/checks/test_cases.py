@@ -319,7 +319,7 @@ def test_start_with_accepts_touchpoint_of_line_group() -> None:
 
 def test_touchpoint_is_reachable_through_start_with() -> None:
     points = {
-        "first": point(None),
+        "first": point(None) | {"blame": "product"},
         "till": point("line", to("later", after="2 days", probability=0.5), LEAVE),
     }
     points["later"] = point(None)

@@ -11,9 +11,9 @@ journey: Card
 arrivals: 20 per day
 outcomes: {signed: {kind: success}}
 touchpoints:
-  talk: {service_time: 5 min, next: {sign: 50%, app: 50%}}
+  talk: {blame: staff, service_time: 5 min, next: {sign: 50%, app: 50%}}
   sign: {service_time: 5 min, outcome: signed}
-  app: {service_time: 5 min, ENDING}
+  app: {channel: app, service_time: 5 min, ENDING}
 """
 
 
