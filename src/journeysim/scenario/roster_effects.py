@@ -150,7 +150,8 @@ def _find_lost_hours(
     else:
         return
     effect = lazy_format(
-        "takes {} off the roster, so that the group works {:.4g} instead of {:.4g} hours a week",
+        "takes {} off the roster despite their contracts, so that the group works {:.4g} instead of "
+        "{:.4g} hours a week",
         join_names(idle),
         after.total,
         before.total,

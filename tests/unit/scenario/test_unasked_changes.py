@@ -236,7 +236,8 @@ def sum_clerks_hours(option, day):
 def test_first_shift_takes_contracts_off_the_roster_and_the_offered_line_adds_it(typed, hours, day, added):
     (found,) = load_contracts(read(f"staff.clerks.{typed}")).unasked_changes
     assert found.to_document()["effect"] == (
-        f"takes Ida and Jon off the roster, so that the group works {hours} instead of 36 hours a week"
+        "takes Ida and Jon off the roster despite their contracts, "
+        f"so that the group works {hours} instead of 36 hours a week"
     )
     line, journey = re.match(r"write (.*) instead", found.hint)[1], indent(CONTRACTS, "  ")
     mended = parse_scenario(f"scenario: S\njourney:{journey}options: {{Today: {{}}, New: {{{line}}}}}")

@@ -113,7 +113,7 @@ class UnknownKey:
         if self.rest is None and not (key and self.section in _CHOICES) and (mend := self._rewrite()):
             return mend
         advice = KEY_ADVICE.get((self.section, self.name))
-        if advice := advice or self._suggest_hourly_cost() or self._build_ambiguity_hint():
+        if advice := advice or self._build_wage_hint() or self._build_ambiguity_hint():
             return Mend(advice)
         home = None if is_synonym and suits and key not in taken else min(self._iter_homes(), default=None)
         if home and not (home.is_doubtful and (key or not self.fields)):
@@ -226,10 +226,10 @@ class UnknownKey:
         is_long = isinstance(self.value, str) and _IN_DAYS.search(self.value)
         is_wait = is_long and means(self.name, "service_time") and "without_customer" not in self.siblings
         if self.section == "Touchpoint" and (is_wait or means(self.name, "after")):
-            return suggest_delay(self.document, str(self.outer[-1]), self.value)
+            return build_delay_hint(self.document, str(self.outer[-1]), self.value)
         return ""
 
-    def _suggest_hourly_cost(self) -> str:
+    def _build_wage_hint(self) -> str:
         """Return the hint for a staff group's yearly cost, or an empty string for any other key."""
         if self.section != "StaffGroup" or self.name not in _YEARLY_COSTS:
             return ""
@@ -412,7 +412,7 @@ def suggest_path(
     return UnknownKey(document, model, loc, (*parts[len(loc) :],)).find_mend().hint
 
 
-def suggest_delay(document: Document, step: str, delay: Any) -> str:
+def build_delay_hint(document: Document, step: str, delay: Any) -> str:
     """Return the hint for a wait between visits that is written in the step that follows it."""
     hint = lazy_format(
         "service_time is time at work, and a wait between visits belongs on the route that leads "
@@ -424,7 +424,7 @@ def suggest_delay(document: Document, step: str, delay: Any) -> str:
     return hint
 
 
-def suggest_parallel_work(steps: Sequence[str]) -> str:
+def build_parallel_hint(steps: Sequence[str]) -> str:
     """Return the hint for a route that lists several steps, which are either all meant or a choice."""
     first, *others = steps
     shares = {name: f"{100 / len(steps):.10g}%" for name in steps}

@@ -34,10 +34,10 @@ from journeysim.journey.schema.field_types import (
 from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
 from journeysim.journey.schema.mends import (
     UnknownKey,
+    build_delay_hint,
+    build_parallel_hint,
     is_valid_for,
     nest_parameters,
-    suggest_delay,
-    suggest_parallel_work,
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, replace_working_days
@@ -346,7 +346,7 @@ def _convert_error_detail(
     )
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
-    hint = _suggest_other_key(document, loc, value) or _build_value_hint(detail, document, model, loc)
+    hint = _build_other_key_hint(document, loc, value) or _build_value_hint(detail, document, model, loc)
     problem = describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"])))
     return make_error(document, loc, problem, found, hint)
 
@@ -363,18 +363,18 @@ def _describe_missing_key(document: Document, loc: Loc, hint: str) -> Problem:
     return make_error(document, loc[:-1], problem, hint=hint, key=True)
 
 
-def _suggest_other_key(document: Document, loc: Loc, value: Any) -> str:
+def _build_other_key_hint(document: Document, loc: Loc, value: Any) -> str:
     """Return the hint for a value in a step that means what another key is for, or an empty string."""
     if loc[:1] != ("touchpoints",):
         return ""
     is_names = isinstance(value, list) and len(value) > 1 and all(isinstance(each, str) for each in value)
     if is_names and loc[2:3] == ("next",) and loc[-1] == "to" and LEAVE not in value:
-        return suggest_parallel_work(value)
+        return build_parallel_hint(value)
     units = set[str]()
     replace_working_days(value, units)
     if loc[2:3] == ("service_time",) and "working" in units:
         _, written = _find_written(document, loc[:3])
-        return suggest_delay(document, str(loc[1]), written)
+        return build_delay_hint(document, str(loc[1]), written)
     return ""
 
 
