@@ -6,6 +6,7 @@
 - ``roster_problem``: the inputs and results of roster planning, including named employees.
 - ``program``: the integer program that finds the cheapest roster.
 - ``search``: `staff`, which alternates between solving the program and simulating its roster.
+  ``attempts`` decides what it tries next and when it stops, and ``progress`` words what it shows meanwhile.
 - ``findings``: what the search recommends, and ``summary``: the same in words and as rows.
 - ``map_file``: writing the shifts into the map's file.
 - ``week``: who works when in a week, which ``wall_page`` prints. ``tables``: an option's roster in a report.

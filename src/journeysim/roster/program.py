@@ -11,8 +11,9 @@ import contextlib
 import math
 import os
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise, product
 from pathlib import Path
 from typing import NamedTuple
@@ -81,7 +82,7 @@ class IntegerProgram:
         self.shortfalls[variable] = shortfall
         self.add_constraint({**terms, variable: 1.0}, lower)
 
-    def solve(self, nodes: int, gap: float) -> SolverResult:
+    def solve(self, nodes: int, gap: float, presolve: bool = True) -> SolverResult:
         """Solve the integer program, stopping at a given optimality gap or number of search nodes.
 
         ``gap`` is relative, and at most ``nodes`` nodes are explored. Unlike a time limit, a node limit gives
@@ -106,7 +107,12 @@ class IntegerProgram:
                     constraints=LinearConstraint(matrix, lower, upper),
                     integrality=np.array(self._is_integer, dtype=np.int64),
                     bounds=Bounds(0, np.array(self._upper_bounds)),
-                    options={"node_limit": nodes, "time_limit": seconds, "mip_rel_gap": gap},
+                    options={
+                        "node_limit": nodes,
+                        "time_limit": seconds,
+                        "mip_rel_gap": gap,
+                        "presolve": presolve,
+                    },
                 )
             if answer.x is not None:
                 break
@@ -346,7 +352,9 @@ def _move_break_to_end(shift: PlannedShift) -> PlannedShift:
 
 _OPTIMALITY_GAP, _WIDE_OPTIMALITY_GAP = 0.005, 0.02
 """The accepted relative optimality gaps. The wider one is negligible for a week of named staff."""
-_NODE_LIMIT, _SMALL_NODE_LIMIT = 1000, 100
+_NODE_LIMIT = 100
+_NEGLIGIBLE_GAP_HOURS = 0.25
+"""The hours of pay below which a gap can hide neither a needless half hour nor a break that overlaps."""
 _REPORTED_GAP_THRESHOLD, _REPORTED_GAP_HOURS = 0.05, 2.0
 """The relative gap and the hours of pay that a roster must both exceed to be reported as suboptimal."""
 _TIE_BREAK_COST = 0.001
@@ -358,7 +366,7 @@ _MIN_ARRIVALS_TO_STAFF = 0.04
 class _RosterProgram(IntegerProgram):
     """The integer program for one roster problem, with a method to add each kind of constraint."""
 
-    def __init__(self, problem: RosterProblem) -> None:
+    def __init__(self, problem: RosterProblem, most_per_shift: float) -> None:
         super().__init__(max(problem.cost_per_hour.values()))
         self._problem = problem
         self._fixed_staff = problem.count_on_duty({})
@@ -378,7 +386,9 @@ class _RosterProgram(IntegerProgram):
                 # Named staff are paid by contract anyway, so their hours have only a token cost.
                 share = 0.02 if shift.group in self._named_groups else 1
                 wage = problem.cost_per_hour[shift.group] * shift.paid_hours * share
-                variable = self.add_variable(wage + _TIE_BREAK_COST * self.max_hourly_cost, is_integer=True)
+                variable = self.add_variable(
+                    wage + _TIE_BREAK_COST * self.max_hourly_cost, most_per_shift, is_integer=True
+                )
                 self._shift_variables[kind, shift] = variable
                 for on, number, on_duty in problem.list_shift_slots(kind, shift):
                     where = self._on_duty if on_duty else self._on_break
@@ -497,21 +507,24 @@ class _RosterProgram(IntegerProgram):
                 if max(away.values(), default=0.0) > 0:
                     self.add_constraint({**away, too_many: -1.0}, -np.inf, 1)
 
-    def solve_roster(self, gap: float) -> RosterPlan:
+    def solve_roster(self, gap: float, *, is_trial: bool) -> RosterPlan:
         """Solve the integer program and return the cheapest staff roster found.
 
-        Named employees are assigned to the roster's shifts.
+        Named employees are assigned to the roster's shifts. Without them, a trial is not solved exactly.
         """
         assignment = (
             WorkerAssignment(self, self._problem, self._shift_variables) if self._problem.workers else None
         )
-        solution = self.solve(_SMALL_NODE_LIMIT if assignment else _NODE_LIMIT, gap)
+        # Without names, presolving and the restarts that follow it take longer than they save.
+        solve = partial(self.solve, _NODE_LIMIT, presolve=bool(assignment))
+        solution = solve(gap)
         penalty_variables = (*self.shortfalls, *self._missed_target_variables)
-        if len(self._problem.slots) == 1 and any(
-            solution.values[variable] > 0 for variable in penalty_variables
-        ):
+        is_penalised = any(solution.values[variable] > 0 for variable in penalty_variables)
+        # A solve that ran out of nodes before it reached the gap would only do so again.
+        may_improve = not is_trial and solution.gap <= gap and solution.saving > _NEGLIGIBLE_GAP_HOURS
+        if len(self._problem.slots) == 1 and is_penalised and (assignment or may_improve):
             # Large penalties hide staggered breaks and unchanged shifts within the gap, so solve exactly.
-            solution = self.solve(_SMALL_NODE_LIMIT, 0.0)
+            solution = solve(0.0)
         numbers = [round(value) for value in solution.values.tolist()]
         rosters: dict[str, dict[PlannedShift, int]] = {kind: {} for kind in self._problem.slots}
         for (kind, shift), variable in self._shift_variables.items():
@@ -545,6 +558,16 @@ def _compute_tangents(curve: FloatArray) -> list[tuple[int, float]]:
     return lines if abs(lines[-1][1]) < 1e-9 else [*lines, (len(curve) - 1, 0.0)]
 
 
+def _compute_most_per_shift(
+    problem: RosterProblem, curves: StaffingCurves, keys: Iterable[tuple[str, str]]
+) -> float:
+    """Return a number of employees that no shift needs to exceed, which shortens the solver's search."""
+    if problem.workers:
+        return math.inf  # their own variables set a limit
+    on_curves = [curves.late[key].shape[1] for key in keys]
+    return max(1, problem.rule.least, *problem.rule.least_of.values(), *on_curves)
+
+
 def solve_cheapest_roster(
     problem: RosterProblem,
     curves: StaffingCurves,
@@ -552,6 +575,7 @@ def solve_cheapest_roster(
     *,
     margin: float = 0.0,
     cost_ceiling: float = math.inf,
+    is_coarse: bool = False,
 ) -> RosterPlan:
     """Return the cheapest roster that satisfies the rules and, if possible, the service targets.
 
@@ -560,14 +584,15 @@ def solve_cheapest_roster(
     shares : the target service levels, keyed by (touchpoint, day type).
     margin : a safety margin added to each target, to allow for random variation.
     cost_ceiling : an upper limit on the roster's wages.
+    is_coarse : whether a nearly optimal roster is enough.
     """
-    program = _RosterProgram(problem)
+    program = _RosterProgram(problem, _compute_most_per_shift(problem, curves, shares))
     program.add_coverage_constraints(curves)
     program.add_service_level_constraints(curves, shares, margin)
     program.stagger_breaks()
     if cost_ceiling < math.inf:
         program.add_cost_ceiling(cost_ceiling)
     # With a cost ceiling or named staff, little can be saved, so a wider gap is enough.
-    return program.solve_roster(
-        _OPTIMALITY_GAP if cost_ceiling == math.inf and not problem.workers else _WIDE_OPTIMALITY_GAP
-    )
+    is_trial = is_coarse or cost_ceiling < math.inf
+    gap = _WIDE_OPTIMALITY_GAP if is_trial or problem.workers else _OPTIMALITY_GAP
+    return program.solve_roster(gap, is_trial=is_trial)

@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass, field, replace
 from datetime import date, timedelta
 from functools import cached_property
 from itertools import product
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 
@@ -393,6 +393,22 @@ def _convert_to_shift(work: DailyWork) -> PlannedShift:
     return PlannedShift(work.group, start, end, *break_span)
 
 
+class WeeklyPay(NamedTuple):
+    """What a map's staff are paid for in a full week."""
+
+    cost: float
+    hours: float  # without those of machines
+
+
+def compute_weekly_pay(journey: Journey, dates: Iterable[date]) -> WeeklyPay:
+    """Return the weekly cost and paid hours of a map's staff; see `compute_weekly_paid_hours`."""
+    paid = [(journey.staff[name], hours) for name, hours in compute_weekly_paid_hours(journey, dates).items()]
+    return WeeklyPay(
+        math.fsum(hours * group.cost_per_hour for group, hours in paid),
+        math.fsum(hours for group, hours in paid if group.kind == "person"),
+    )
+
+
 @dataclass(frozen=True, repr=False)
 class Staffing(PlottedResult, HintsAtNames):
     """The cheapest staff schedule found, as returned by `staff`.
@@ -511,20 +527,14 @@ class Staffing(PlottedResult, HintsAtNames):
 
         The cost covers a full week (see `compute_weekly_paid_hours`).
         """
-        staff = self.journey.staff
-        return math.fsum(
-            n * staff[name].cost_per_hour for name, n in self._compute_paid_hours(option).items()
-        )
+        return self._compute_weekly_pay(option).cost
 
     def hours_per_week(self, option: str) -> float:
         """Return the paid staff hours per week of the current or the proposed roster.
 
         The hours cover a full week and exclude machines.
         """
-        staff = self.journey.staff
-        return math.fsum(
-            n for name, n in self._compute_paid_hours(option).items() if staff[name].kind == "person"
-        )
+        return self._compute_weekly_pay(option).hours
 
     @property
     def unplanned_hours(self) -> tuple[float, float]:
@@ -540,10 +550,10 @@ class Staffing(PlottedResult, HintsAtNames):
             else (0.0, 0.0)
         )
 
-    def _compute_paid_hours(self, option: str) -> dict[str, float]:
+    def _compute_weekly_pay(self, option: str) -> WeeklyPay:
         today = self.run.scenario.baseline_option
         journey = today.journey if option == TODAY else self.journey
-        return compute_weekly_paid_hours(journey, [day.date for day in today.days])
+        return compute_weekly_pay(journey, [day.date for day in today.days])
 
     def usual_week(self) -> dict[str, Roster]:
         """Return the proposed shifts by weekday name, excluding extra shifts for busier dates."""

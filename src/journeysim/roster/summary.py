@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -37,7 +37,8 @@ from journeysim.utils.text_tables import DataTable, format_labelled, measure_dis
 from journeysim.utils.units import format_duration, format_time
 
 if TYPE_CHECKING:
-    from journeysim.roster.roster_problem import Staffing
+    from journeysim.roster.roster_problem import RosterPlan, Staffing
+    from journeysim.roster.shifts import RosterDayKind
 
 ROSTER_PAGE = "week.html"
 """The file name of the printable roster, which is saved in the run's folder when planning by date."""
@@ -75,11 +76,9 @@ def format_staffing(
     ----------
     scenario : the scenario that was searched. If given, a caveat is added when its days may be atypical.
     """
-    head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
     parts = [
         format_labelled(_("Recommendation"), [mark_illustration(format_staffing_answer(staffing, scenario))]),
-        DataTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
-        *(_format_week_tables(staffing) if staffing.plan.works else _format_shift_lists(staffing)),
+        *_format_tables(staffing),
     ]
     rest = []
     if hours_a_week is not None:
@@ -93,9 +92,32 @@ def format_staffing(
         )
     rest += format_labelled(_("Not planned"), [*_describe_back_office(staffing)])
     rest += format_labelled(_("Pay"), [*_describe_unplanned_pay(staffing)])
-    rest += format_labelled(_("Based on"), [_("; ").join(_describe_basis(staffing))])
+    rest += _format_basis(staffing)
     rest += format_labelled(_("Next steps"), [*_list_output_files(staffing)], width=sys.maxsize)
     return "\n\n".join("\n".join(part) for part in [*parts, rest])
+
+
+def format_confirmed_shifts(staffing: Staffing, scenario: Scenario) -> str:
+    """Return the answer on one line, followed by its tables and basis, for a search that is not yet over."""
+    answer = mark_illustration(format_staffing_answer(staffing, scenario))
+    parts = [[answer], *_format_tables(staffing), _format_basis(staffing)]
+    return "\n\n".join(map("\n".join, parts))
+
+
+def _format_tables(staffing: Staffing) -> list[list[str]]:
+    """Return the lines of the service levels, and those of each table or list of shifts."""
+    head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
+    levels = DataTable("", head, list(_format_service_level_rows(staffing)))
+    return [levels.format_lines(), *format_shifts(staffing.plan, staffing.kinds)]
+
+
+def format_shifts(plan: RosterPlan, kinds: Sequence[RosterDayKind]) -> Iterator[list[str]]:
+    """Yield the lines of a table for each group of named employees, or else of a list for each day type."""
+    return _format_week_tables(plan, kinds) if plan.works else _format_shift_lists(plan, kinds)
+
+
+def _format_basis(staffing: Staffing) -> list[str]:
+    return format_labelled(_("Based on"), [_("; ").join(_describe_basis(staffing))])
 
 
 def _list_output_files(staffing: Staffing) -> Iterator[str]:
@@ -198,14 +220,14 @@ def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, s
         yield name, target_text, format_percent_floor(today.mean), format_percent_floor(with_shifts.mean)
 
 
-def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
+def _format_week_tables(plan: RosterPlan, kinds: Sequence[RosterDayKind]) -> Iterator[list[str]]:
     """Yield a table for each staff group with its named employees' hours and breaks by date."""
-    assignments = staffing.plan.works
-    head = ["", *(format_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
+    assignments = plan.works
+    head = ["", *(format_weekday(kind.dates[0]).replace(" ", "\n") for kind in kinds)]
     for group in sorted({shift.group for shift in assignments.values()}):
         rows = []
         for name in dict.fromkeys(key[1] for key, shift in assignments.items() if shift.group == group):
-            own = [assignments.get((kind.name, name)) for kind in staffing.kinds]
+            own = [assignments.get((kind.name, name)) for kind in kinds]
             today = [shift if shift and shift.group == group else None for shift in own]
             rows.append([name, *(format_span((s.start, s.end)) if s else "" for s in today)])
             breaks = [format_span((s.break_start, s.break_end)) if s and s.has_break else "" for s in today]
@@ -213,21 +235,21 @@ def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
         yield DataTable(group, head, rows).format_lines()
 
 
-def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
+def _format_shift_lists(plan: RosterPlan, kinds: Sequence[RosterDayKind]) -> Iterator[list[str]]:
     """Yield the lines that list the proposed shifts for each day type."""
     width = max(
         (
             measure_display_width(translate_name(shift.group))
-            for roster in staffing.rosters.values()
+            for roster in plan.rosters.values()
             for shift in roster
         ),
         default=0,
     )
-    for kind in staffing.kinds:
+    for kind in kinds:
         heading = _("On {days}, in addition to the shifts for {others}") if kind.beside else _("On {days}")
         others = f" {_('or')} ".join(format_day_key(name) for name in kind.beside)
         lines = [heading.format(days=format_day_key(kind.name), others=others)]
-        for shift, people in sorted(staffing.rosters[kind.name].items()):
+        for shift, people in sorted(plan.rosters[kind.name].items()):
             entry = shift.written(people, kind.name)
             times = _("{n} x {hours}").format(n=people, hours=entry["hours"])
             times += _(", break {times}").format(times=entry["between"]) if "between" in entry else ""

@@ -279,6 +279,8 @@ def test_optimality_gap_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     assert solve_problem(asked, needed).gap == 0
     solve = IntegerProgram.solve
     monkeypatch.setattr(
-        IntegerProgram, "solve", lambda program, *_: solve(program, 100, 0.02)._replace(gap=0.37, saving=9.0)
+        IntegerProgram,
+        "solve",
+        lambda program, *_, **__: solve(program, 100, 0.02)._replace(gap=0.37, saving=9.0),
     )
     assert solve_problem(asked, needed).gap == 0.37

@@ -11,7 +11,7 @@ from rich.console import Console
 
 from journeysim.cli import terminal
 from journeysim.cli.guard import format_resume_command
-from journeysim.cli.terminal import InterimAnswer, progress_bar
+from journeysim.cli.terminal import InterimAnswer, progress_bar, show_stages
 from journeysim.language import _, use_language
 from journeysim.running import Watchers
 from journeysim.running.progress import (
@@ -95,6 +95,24 @@ def test_interim_answer_is_above_the_bar_and_survives_an_interrupt(capsys):
         raise KeyboardInterrupt
     assert shown.index("Take [b]one") < shown.index("Take another") < shown.rindex("Name")
     assert capsys.readouterr().out == "Take another\n\n"
+
+
+@pytest.mark.parametrize(
+    ("is_terminal", "as_json", "stream"), [(True, False, "out"), (True, True, "err"), (False, False, "err")]
+)
+def test_an_interrupted_search_keeps_its_answer_out_of_json_and_pipes(
+    capsys, monkeypatch, is_terminal, as_json, stream
+):
+    def search():
+        with show_stages("Name", as_json=as_json) as watchers:
+            watchers.answer("Take two")
+            watchers.answer("Take one\n\n  1 x  early")
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr("sys.stdout.isatty", lambda: is_terminal)
+    with pytest.raises(KeyboardInterrupt):
+        search()
+    assert capsys.readouterr()._asdict() == {"out": "", "err": "", stream: "Take one\n\n  1 x  early\n\n"}
 
 
 def test_no_progress_is_reported_without_a_terminal():
