@@ -12,6 +12,7 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer.assumed_customers import estimate_customers
+from journeysim.answer.wording.changes import summarise_changes
 from journeysim.branch.cases.warm_up import count_warm_up_days
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
@@ -43,7 +44,6 @@ from journeysim.teach.lesson_loader import (
     parse_lesson,
 )
 from journeysim.teach.lesson_numbers import SEEDS, LessonResults, PairedMetrics, simulate_lesson
-from journeysim.teach.option_changes import describe_option
 from journeysim.teach.playback import PILES, WAIT
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
@@ -126,7 +126,13 @@ def generate_lessons(
             ]
             if is_sweep_without_choice(scenario):
                 lessons.sort(key=_measure_effect, reverse=True)
-        lessons = [replace(each, change=describe_option(scenario, each.changed)) for each in lessons]
+        lessons = [
+            replace(
+                each,
+                change=translate_name(each.changed.description) or summarise_changes(scenario, each.changed),
+            )
+            for each in lessons
+        ]
     if not lessons:
         problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
         raise InputError([Problem(scenario.name, 0, 0, "", problem)])

@@ -8,7 +8,8 @@ from journeysim.answer.decision.changes import compare_definitions
 from journeysim.answer.decision.unfelt_times import iter_delays
 from journeysim.answer.estimates.lost_work import _sum_planned_work
 from journeysim.answer.recommendation import list_map_warnings
-from journeysim.answer.wording.settings import describe_new_value, name_setting
+from journeysim.answer.wording.changes import summarise_changes
+from journeysim.answer.wording.settings import name_setting
 from journeysim.explore.delays import change_delays, list_delays
 from journeysim.journey.schema.recorded_days import build_replay_journey
 from journeysim.search.parameters import Perturbation, PerturbationMode
@@ -73,11 +74,12 @@ def test_clearing_a_backlog_is_not_credited_with_serving_more_at_the_counter(loa
     assert "never" not in answer
 
 
-def test_return_to_the_same_step_is_worded_as_coming_back():
+def test_return_to_the_same_step_is_worded_as_coming_back(load):
     assert name_setting(f"{ROUTE}.counter.probability") == "share coming back to counter"
     assert name_setting(f"{ROUTE}.kiosk.probability") == "share going from counter to kiosk"
-    change = describe_new_value(f"{ROUTE}.after", "2 days", "3 days", "counter")
-    assert change == "delay before coming back to counter lengthened from 2 days to 3 days"
+    scenario = load({f"{ROUTE}.counter.after": "3 days"}, if_abandoned=HALF_RETURN)
+    change = summarise_changes(scenario, scenario.options[1])
+    assert change == "Delay before coming back to counter lengthened from 2 days to 3 days."
 
 
 def test_delay_after_a_setback_has_a_slider_and_a_route(load):

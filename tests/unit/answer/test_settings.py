@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from tests.support.synthetic_runs import make_run
 
+from journeysim.answer.wording.changes import describe_changes
 from journeysim.answer.wording.settings import describe_setting
-from journeysim.answer.wording.value_changes import describe_changes
 from journeysim.language import use_language
 
 
@@ -48,9 +48,9 @@ def test_every_change_of_an_option_is_described():
         "touchpoints.app: {stage: Transact, service_time: 1 min}, touchpoints.counter.next: [{to: app}]"
     )
     run = make_run(f"  Today: {{}}\n  Plan: {{set: {{{changes}}}}}\n", {})
-    assert describe_changes(run.scenario, *run.scenario.options, reader="page") == [
+    assert [each.sentence for each in describe_changes(run.scenario, run.scenario.options[1])] == [
         "tellers raised from 3 to 4",
-        "service time at counter set to 3 min",
+        "service time at counter shortened from 4 min to 3 min on average",
         "new step app",
-        "routes after counter changed",
+        'routes after counter changed from "none" to "app"',
     ]

@@ -9,13 +9,13 @@ import journeysim
 from journeysim.answer import Scorecard
 from journeysim.answer.metric_columns import MetricColumn, format_estimate_cells
 from journeysim.answer.short.accounts import build_account
+from journeysim.answer.wording.changes import summarise_changes
 from journeysim.report.drawing import build_slide
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Estimate
 from journeysim.teach.generated_lessons import generate_lessons
-from journeysim.teach.option_changes import describe_option
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.InputWarning")]
 
@@ -140,4 +140,4 @@ options:
 """)
     expected = "Tellers raised from 1 to 2; only from 2027-01-11 until 2027-01-15."
     assert build_first_page(result).options[0].changes == expected
-    assert describe_option(result.scenario, result.scenario.options[1]) == expected
+    assert summarise_changes(result.scenario, result.scenario.options[1]) == expected

@@ -80,7 +80,7 @@ def test_slide_shows_returns_but_starts_its_curve_at_the_queue(run):
 def test_blueprint_marks_the_changed_rule_and_draws_returns_after_their_step(run):
     today, later = run.scenario.options
     content = build_drawing_content(later.journey, run, option="Later", before=today)
-    assert "after 1 day, 50% gone → 50% to welcome after 2 days" in content.cards[1].changes[0].text
+    assert content.cards[1].changes[0].text == "routes of those who leave the queue at counter changed"
     slots = [each.slot for each in content.curve.stretches if each.place == "counter"]
     assert slots == [Slot.QUEUE, Slot.STEP, Slot.RETURN]
     assert content.curve.stretches[-1].name == "Fetching papers"

@@ -73,7 +73,7 @@ def test_confirmation_is_not_described_as_a_change():
     scenario = load({"set": {"arrivals.per_hour": 3}, "remove": ["arrivals.per_hour.09:00"]})
     assert len(compare_definitions(scenario, *scenario.options)) == 1
     (row,) = tabulate_compared_options(scenario, ["Option 1"]).rows
-    assert row == ("Option 1", "arrivals.per_hour: {09:00: 2, 13:00: 4} → 3")
+    assert row == ("Option 1", "arrivals per hour: {09:00: 2, 13:00: 4} → 3")
 
 
 def test_rate_for_one_day_keeps_the_timetable_of_the_others():

@@ -4,11 +4,10 @@ import pytest
 
 from journeysim import load_scenario, run
 from journeysim.answer.recommendation import for_a_year
-from journeysim.cli.texts.read_back import read_back
+from journeysim.answer.wording.changes import describe_changes, summarise_changes
 from journeysim.language import use_language
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.html.variant_report import render_variant_page
-from journeysim.teach.option_changes import describe_option
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -35,7 +34,7 @@ def load(changes, kind="set", **keys):
 
 
 def read_option(scenario):
-    return read_back(scenario.baseline_option.journey, scenario, ())["options"][-1].text
+    return "; ".join(change.label for change in describe_changes(scenario, scenario.options[1]))
 
 
 @pytest.mark.parametrize(
@@ -52,23 +51,26 @@ def read_option(scenario):
         ({"arrivals.per_hour.12:00": 3}, "16 → 3"),
         ({"hours.sat": "09:00-12:00"}, "on Sat: closed → 09:00-12:00"),
         ({"hours.fri-sat": "09:00-17:00"}, "{fri: 09:00-17:00} → 09:00-17:00"),
-        ({"staff.aides.serves": ["desk"]}, "desk, sign → desk"),
-        ({"staff.clerks": {"count": "+1", "cost_per_hour": 36}}, "3 to 4; hourly cost of clerks: 30 → 36"),
+        ({"staff.aides.serves": ["desk"]}, 'aides no longer serve the queue "sign"'),
+        (
+            {"staff.clerks": {"count": "+1", "cost_per_hour": 36}},
+            "3 → 4 (+1); hourly cost of clerks: 30 → 36",
+        ),
         ({"staff.clerks.count.mon-thu": "+1", "staff.clerks.count.fri": 1}, "3 → 1"),
         ({"staff.clerks.count": 3}, "3 → 3 (unchanged)"),
         ({"staff.clerks.attentive_share": 0.9}, "80% → 90%"),
         ({"behaviour.waiting.unnoticed": "+1 min"}, "1 min → 2 min"),
     ],
 )
-def test_check_gives_the_old_and_new_value(changes, expected):
+def test_label_gives_the_old_and_new_value(changes, expected):
     assert expected in read_option(load(changes))
 
 
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
-        ({"branches.South.staff.clerks.count": "+1"}, "branches.South.staff.clerks.count: 5 → 6"),
-        ({"staff.clerks.count": "+1"}, "(North): 3 → 4; number of clerks (South 1 and South 2): 5 → 6"),
+        ({"branches.South.staff.clerks.count": "+1"}, "number of clerks (South): 5 → 6"),
+        ({"staff.clerks.count": "+1"}, "(North): 3 → 4 (+1); number of clerks (South 1 and South 2): 5 → 6"),
         ({"market.cost_per_complaint": "+10%"}, "200 → 220"),
     ],
 )
@@ -79,10 +81,10 @@ def test_values_come_from_each_branch_and_the_market(changes, expected):
 
 def test_report_and_lesson_give_the_same_values():
     scenario = load({"touchpoints.desk.patience": "+5 min"}, set={"patience": "10 min"})
-    assert describe_option(scenario, scenario.options[1]).endswith("from 10 min to 15 min.")
+    assert summarise_changes(scenario, scenario.options[1]).endswith("from 10 min to 15 min on average.")
     with use_language("zh"):
         (row,) = tabulate_compared_options(scenario, ["B"]).rows
-    assert row[1] == "touchpoints.desk.patience：平均 10 分钟 → 15 分钟（+5 min）"
+    assert row[1] == "在 desk 的耐心：平均 10 分钟 → 15 分钟（+5 分钟）"
 
 
 def test_earlier_shared_change_to_the_arrivals_gets_its_caveat():
@@ -100,8 +102,8 @@ def test_variants_show_every_change_without_a_marker():
     booked = {"arrivals.appointments": {"per_day": 4, "lateness": "2 min"}}
     result = run(load(later, "add", set=booked, variants=variants, days=2, replications=2))
     page = render_variant_page(result)
-    assert f"{count}: 3 → 4 (+1)" in page
-    assert f"{count}: 5; {count}: +1" in page
+    assert "number of clerks: 3 → 4 (+1)" in page
+    assert "number of clerks: 5; number of clerks: +1" in page
     usual = result.runs["Usual"]
     assert "+=" not in f"{page} {usual} {usual.option_values.rows()} {result.to_pandas().to_csv()}"
 
@@ -109,4 +111,4 @@ def test_variants_show_every_change_without_a_marker():
 def test_scaled_long_timetable_is_given_as_its_daily_total():
     timetable = {f"{hour:02}:00": hour for hour in range(9, 17)}
     scenario = load({"arrivals.per_hour": "+10%"}, set={"arrivals.per_hour": timetable})
-    assert read_option(scenario).endswith("arrivals per day: 100 → 110")
+    assert read_option(scenario).endswith("arrivals per day: 100 → 110 (+10%)")

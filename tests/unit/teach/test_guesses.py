@@ -11,13 +11,13 @@ import pytest
 from tests.support.pages.small_lesson import small_lesson
 
 from journeysim import animate, run
+from journeysim.answer.wording.changes import summarise_changes
 from journeysim.language import use_language
 from journeysim.scenario.scenario_loader import load_scenario, what_if
 from journeysim.teach import LessonPage, simulate_lesson
 from journeysim.teach.generated_lessons import generate_lessons, write_day_screens
 from journeysim.teach.guesses import list_counts_to_guess
 from journeysim.teach.lesson_numbers import SEEDS
-from journeysim.teach.option_changes import describe_option
 
 CARDS = """
 scenario: Cards
@@ -148,8 +148,8 @@ def test_lesson_about_several_visits_asks_for_a_count_and_gives_the_wait(tmp_pat
         ),
         (
             "touchpoints.申请.service_time: -20%",
-            "Service time at 申请 shortened from 5 min to 4 min.",
-            "申请的办理时长由 5 分钟缩短为 4 分钟。",
+            "Service time at 申请 shortened from 5 min to 4 min on average.",
+            "申请的办理时长由 5 分钟缩短为 4 分钟（平均）。",
         ),
         (
             "touchpoints.到店.failure_rate: 5%",
@@ -170,9 +170,9 @@ def test_lesson_about_several_visits_asks_for_a_count_and_gives_the_wait(tmp_pat
 )
 def test_change_has_its_old_value_beside_the_new(tmp_path, change, english, chinese):
     scenario = load_cards(tmp_path, change)
-    assert describe_option(scenario, scenario.options[1]) == english
+    assert summarise_changes(scenario, scenario.options[1]) == english
     with use_language("zh"):
-        assert describe_option(scenario, scenario.options[1]) == chinese
+        assert summarise_changes(scenario, scenario.options[1]) == chinese
 
 
 @pytest.mark.slow

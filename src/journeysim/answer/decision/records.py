@@ -17,6 +17,7 @@ from journeysim.answer.estimates.workloads import Levels
 from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import LazyMessage
 from journeysim.scenario.scenario import Scenario
+from journeysim.scenario.values_in_effect import ChangedSetting
 from journeysim.statistics import finite_or_none
 
 if TYPE_CHECKING:
@@ -67,6 +68,8 @@ class Finding:
 
     kind: str
     facts: Mapping[str, Any]  # names, numbers, dates, effects, further findings, or tuples of these
+    # For one of an option's changes, what it sets or removes. ``--json`` has only the facts.
+    settings: tuple[ChangedSetting, ...] = field(default=(), compare=False, repr=False, kw_only=True)
 
     if TYPE_CHECKING:
         of: ClassVar[FindingKinds]

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from datetime import date
 
 from journeysim.cli.texts import map_lines
 from journeysim.cli.texts.map_lines import Line, describe_rushes, join_clauses, list_briefly
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, translate_lazy, translate_name
+from journeysim.language import _, translate_lazy
 from journeysim.market.settings import MarketBranch
-from journeysim.scenario.closures import list_closures
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import list_confirmations
 
@@ -39,28 +37,20 @@ def describe_options(scenario: Scenario) -> Iterator[Line]:
 
 def _list_changes(scenario: Scenario, option: Option) -> list[str]:
     # The answer is slow to import, and a map alone does not need it.
-    from journeysim.answer.wording.value_changes import describe_changes
+    from journeysim.answer.wording.changes import describe_changes, describe_costs, describe_terms
 
     if option.name == scenario.baseline:
         return [_("the baseline, as above")]
     written = scenario.settings["options"].get(option.name, {})
-    clauses = describe_changes(scenario, scenario.baseline_option, option)
-    clauses += [_("{path}: removed").format(path=path) for path in list_confirmations(written)]
-    clauses = clauses or [_("no changes of its own")]
-    clauses += [
-        _("the customers of {closed} go to {receiver}").format(
-            closed=translate_name(closed.name), receiver=translate_name(receiver.name)
-        )
-        for closed, receiver in list_closures(option, scenario.baseline_option)
+    clauses = [
+        each.label if each.needs_label else each.sentence for each in describe_changes(scenario, option)
     ]
-    costs = {_("costs {cost} a year"): option.cost_per_year, _("costs {cost} once"): option.cost_once}
-    currency = option.journey.currency
-    clauses += [text.format(cost=f"{cost:,.0f} {currency}".strip()) for text, cost in costs.items() if cost]
-    periods = [branch.period for branch in option.market.banks[0].branches] if option.market else []
-    for period in dict.fromkeys(filter(None, periods)):
-        text = _("applies from {first}") if period.last == date.max else _("applies from {first} to {last}")
-        clauses.append(text.format(first=period.first, last=period.last))
-    return clauses
+    clauses += [_("{path}: removed").format(path=path) for path in list_confirmations(written)]
+    return [
+        *(clauses or [_("no changes of its own")]),
+        *describe_terms(scenario, option),
+        *describe_costs(option),
+    ]
 
 
 def describe_branches(branches: Sequence[MarketBranch]) -> Iterator[Line]:
@@ -84,7 +74,7 @@ def describe_branches(branches: Sequence[MarketBranch]) -> Iterator[Line]:
 
 def _compare_maps(first: Journey, journey: Journey) -> list[str]:
     """Return a branch's volume, followed by the other differences from the first branch's map."""
-    from journeysim.answer.wording.value_changes import describe_map_differences  # slow to import
+    from journeysim.answer.wording.changes import describe_map_differences  # slow to import
 
     usual, volume = map(map_lines.describe_volume, (first, journey))
     return [volume, *describe_map_differences(first, journey, _VOLUME_PATHS if volume != usual else ())]

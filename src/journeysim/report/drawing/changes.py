@@ -2,26 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.wording.changes import word_change
+from journeysim.answer.wording.settings import split_branch
 from journeysim.errors import InputError
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.report.drawing.formats import (
-    ShownValue,
     build_shown_value,
-    format_display_name,
     format_duration,
     format_mean_count,
     format_score,
     format_share,
-    format_staff_count,
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.report.drawing.setbacks import describe_setback_changes
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
 from journeysim.utils.tones import Tone
 
@@ -86,10 +84,12 @@ class Change:
     tone: Tone | None = None
 
 
-def list_changes(touchpoint: str, now: OptionFacts, before: OptionFacts) -> tuple[Change, ...]:
+def list_changes(
+    touchpoint: str, now: OptionFacts, before: OptionFacts, changes: Iterable[Finding]
+) -> tuple[Change, ...]:
     """Describe how a touchpoint differs between two what-if options.
 
-    Changes to the journey map come first, followed by any clear effects.
+    Those of the map's ``changes`` that concern it come first, followed by any clear effects.
     """
     if touchpoint not in before.journey.touchpoints:
         return (Change(_("new touchpoint")),)
@@ -99,73 +99,33 @@ def list_changes(touchpoint: str, now: OptionFacts, before: OptionFacts) -> tupl
         if shown.is_changed:
             tone = shown.judge(more_is_better=key == "score_mean")
             effects.append(Change(_(template).format(change=shown), tone))
-    return (*map(Change, _iter_map_changes(touchpoint, now, before)), *effects)
+    return (*map(Change, _label_changes(touchpoint, (now.journey, before.journey), changes)), *effects)
 
 
-def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Iterator[str]:
-    """Yield a short text for each difference between two journey maps at one touchpoint."""
-    points = [each.journey.touchpoints[name] for each in (now, before)]
-    lines = [each.journey.lines_of(point) for each, point in zip((now, before), points, strict=True)]
-    groups = [each.journey.groups_serving(its) for each, its in zip((now, before), lines, strict=True)]
-    for group in dict.fromkeys(key for its in groups for key in its):
-        counts = [
-            format_staff_count(each.journey, group) if group in its else "0"
-            for each, its in zip((now, before), groups, strict=True)
-        ]
-        label = format_display_name(group)
-        if counts[0] != counts[1]:
-            yield f"{label}: {counts[1]} → {counts[0]}"
-        elif now.journey.staff.get(group) != before.journey.staff.get(group):
-            yield _("{group}: other settings").format(group=label)
-    queues = [
-        [each.journey.queues[line] for line in its] for each, its in zip((now, before), lines, strict=True)
+def _label_changes(name: str, maps: tuple[Journey, Journey], changes: Iterable[Finding]) -> list[str]:
+    """Return the changes to a touchpoint, its queues and their staff, each in its briefest plain form."""
+    entries = {("touchpoints", name)}
+    for journey in maps:
+        lines = journey.lines_of(journey.touchpoints[name])
+        entries |= {("queues", line) for line in lines} | {
+            ("staff", each) for each in journey.groups_serving(lines)
+        }
+    changed = {
+        (section, key)
+        for section, key in entries
+        if getattr(maps[0], section).get(key) != getattr(maps[1], section).get(key)
+    }
+    texts = [word_change(each) for each in changes if _locate(each) in changed]
+    briefest = [
+        each.sentence if "{" in each.label else min(each.label, each.sentence, key=len) for each in texts
     ]
-    if queues[0] != queues[1]:
-        yield _("queue: other settings")
-    if points[0] == points[1]:
-        return
-    texts = [
-        *_describe(
-            _("service {change}"), [format_duration(each.planned[name].service_min) for each in (now, before)]
-        ),
-        *_describe(_("fail {change}"), [format_share(point.failure_rate) for point in points]),
-        *_describe(
-            _("drop out {change}"), [format_share(each.planned[name].loss_share) for each in (now, before)]
-        ),
-    ]
-    if points[0].same_server != points[1].same_server:
-        texts.append(_("continues the conversation") if points[0].same_server else _("customers queue again"))
-    rerouted = [key for key in ROUTE_KEYS if points[0].get_rules(key) != points[1].get_rules(key)]
-    if "next" in rerouted:
-        texts += _iter_route_changes(name, now, before)
-    texts += describe_setback_changes(now.planned[name].setbacks, before.planned[name].setbacks, rerouted)
-    yield from texts or [_("touchpoint: other settings")]
+    return briefest or [_("other settings")] * bool(changed)
 
 
-def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Iterator[str]:
-    """Yield a description of each change in the routes that lead out of a touchpoint.
-
-    A route changes if its share of the customers or its delay differs.
-    """
-    routes = [
-        {route.target: route for route in each.routes if (route.source, route.key) == (name, "next")}
-        for each in (now, before)
-    ]
-    for target in dict.fromkeys(key for its in routes for key in its):
-        shares = [format_share(its[target].share) if target in its else "0%" for its in routes]
-        delays = [its[target].delay or _("no delay") for its in routes if target in its]
-        if len(delays) > 1 and (delay_name := routes[0][target].delay_name):
-            yield from _describe("{name} {change}", delays, name=delay_name)
-        elif len(delays) > 1:
-            yield from _describe(
-                _("wait for {touchpoint} {change}"), delays, touchpoint=format_display_name(target)
-            )
-        if all(shares):
-            template = _("to {touchpoint} {change}")
-            yield from _describe(template, shares, touchpoint=format_display_name(target))
-
-
-def _describe(template: str, texts: Sequence[str], **names: str) -> Iterator[str]:
-    """Yield a before-and-after label for a value, unless both texts are the same."""
-    if texts[0] != texts[1]:
-        yield template.format(change=ShownValue(0.0, texts[0], before_text=texts[1]), **names)
+def _locate(change: Finding) -> tuple[str, ...]:
+    """Return the section of a map and the name of the entry that a change is about."""
+    return (
+        tuple(split_branch(change.facts["key"])[1][:2])
+        if "key" in change.facts
+        else ("staff", change.facts["group"])
+    )

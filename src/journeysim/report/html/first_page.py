@@ -19,10 +19,10 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.short.replies import asks_for_curve
 from journeysim.answer.tables.details import list_remarks
+from journeysim.answer.wording.changes import summarise_changes
 from journeysim.answer.wording.sentences import TechnicalNote
-from journeysim.answer.wording.settings import name_setting
-from journeysim.answer.wording.value_changes import describe_changes, describe_time_limits
-from journeysim.language import _, capitalise, get_language, join_sentences, translate_name
+from journeysim.answer.wording.settings import has_words
+from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.report.figures.chain import ChainImage, encode_chain
 from journeysim.report.figures.chain_content import build_chain_content, has_chain
 from journeysim.report.fonts import describe_missing_fonts
@@ -168,13 +168,8 @@ def _tabulate(card: Scorecard, answer: ShortAnswer) -> DataTable:
 
 def _summarise_option(run: Run, card: Scorecard, option: OptionResult) -> OptionSummary:
     """Describe an option's changes or, if some have no exact words, quote its author's description."""
-    today, chosen = card.get_definition_pair(option)
-    changes = describe_changes(run.scenario, today, chosen, "page")
-    if (more := len(changes) - _MAX_CHANGES) > 1:
-        changes = [*changes[:_MAX_CHANGES], _("and {n} more").format(n=more)]
-    clauses = [*changes, *describe_time_limits(run.scenario, chosen)]
-    text = add_full_stop(capitalise(_("; ").join(clauses))) if changes else ""
-    if option.description and (not changes or any(map(_is_vague, decide(run).options[option.name].changes))):
+    text = summarise_changes(run.scenario, card.definitions[option.name], _MAX_CHANGES)
+    if option.description and (not text or any(map(_is_vague, decide(run).options[option.name].changes))):
         text = " ".join(translate_name(option.description).split())
     if acquisition := card.compute_acquisition_cost(option):
         amount = f"+{format_money(acquisition, card.currency)}"
@@ -187,7 +182,7 @@ def _is_vague(change: Finding) -> bool:
     if change.kind in ("more_staff_at_times", "fewer_staff_at_times"):
         return True
     path = change.facts.get("key")
-    return path is not None and (change.kind != "setting" or name_setting(path) == path)
+    return path is not None and (change.kind != "setting" or not has_words(path))
 
 
 def _compose_headline(run: Run, option: str | None) -> str:

@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from journeysim.answer.estimates.results import OptionResult
-from journeysim.answer.metric_columns import format_currency
 from journeysim.answer.remarks import (
     SourceKind,
     classify_source,
@@ -18,7 +17,7 @@ from journeysim.answer.remarks import (
     format_source,
 )
 from journeysim.answer.run_result import Run
-from journeysim.answer.wording.value_changes import describe_time_limits, format_period, list_change_by_path
+from journeysim.answer.wording.changes import describe_changes, describe_costs, describe_terms, label_changes
 from journeysim.errors import Problem
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.yaml.document import get_nested
@@ -27,7 +26,6 @@ from journeysim.market.parameters.presets import BehaviourParameter
 from journeysim.report.drawing.sample import has_case_sample
 from journeysim.scenario.sampled_parameters import list_central_parameters, list_sampled_parameters
 from journeysim.scenario.scenario import Option, Scenario
-from journeysim.scenario.unasked_changes import list_real_removals
 from journeysim.utils.text_tables import DataTable
 
 MAX_LISTED_OPTIONS = 100
@@ -196,28 +194,16 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
 
 
 def _describe_option_changes(scenario: Scenario, option: Option) -> list[str]:
-    """List the changes that a what-if option makes to the baseline, one per line."""
-    document = scenario.settings["options"].get(option.name) or {}
-    amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
-    newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
-    lines = [
-        *(
-            line
-            for path, typed in document.get("set", {}).items()
-            for line in list_change_by_path(scenario.baseline_option, option, path, typed)
-        ),
-        *(_("{path}: removed").format(path=path) for path in list_real_removals(document)),
-        f"processes: {', '.join(option.processes)}" if option.processes else "",
-        *describe_time_limits(scenario, option),
-        f"{newcomers} {format_period(document.get('new_customers_come') or {})}"
-        if option.new_customers
-        else "",
-        _("costs {amount} a year").format(amount=amount(option.cost_per_year))
-        if option.cost_per_year
-        else "",
-        _("one-off cost of {amount}").format(amount=amount(option.cost_once)) if option.cost_once else "",
-    ]
-    return [line.rstrip() for line in lines if line] or [_("nothing")]
+    """List what an option sets just as the baseline does, followed by its changes, one per line."""
+    usual, own = (
+        scenario.settings["options"].get(name, {}).get("set", {}) for name in (scenario.baseline, option.name)
+    )
+    return [
+        *label_changes(None, option, (change for change in own.items() if change in usual.items())),
+        *(change.label for change in describe_changes(scenario, option)),
+        *describe_terms(scenario, option),
+        *describe_costs(option),
+    ] or [_("nothing")]
 
 
 _MAX_WARNINGS = 12

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.answer.wording.value_changes import list_change_by_path
+from journeysim.answer.wording.changes import label_changes
 from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
@@ -69,12 +69,12 @@ def _describe_variant(comparison: VariantComparison, name: str) -> str:
     unchanged = [each for each in models if comparison.changes.get(each, {}).keys() <= {"description"}]
     # The value between two changes to one path is in no loaded model.
     today = models[unchanged[0]] if unchanged and "set_before" not in changes else None
-    parts = [
-        line[:_MAX_CHANGE_LENGTH] + "…" * (len(line) > _MAX_CHANGE_LENGTH)
-        for path, typed in list_shared_changes(changes)
-        for line in list_change_by_path(today, models[name], path, typed)
-    ]
-    parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]
+    labels = label_changes(
+        today,
+        models[name],
+        [*list_shared_changes(changes), *((path, None) for path in changes.get("remove", ()))],
+    )
+    parts = [label[:_MAX_CHANGE_LENGTH] + "…" * (len(label) > _MAX_CHANGE_LENGTH) for label in labels]
     written = _("; ").join(parts) or _("The scenario without changes.")
     return " ".join(filter(None, (translate_name(changes.get("description") or ""), written)))
 

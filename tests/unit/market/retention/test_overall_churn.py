@@ -9,7 +9,7 @@ from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.retention.churn import ALL_REASONS
-from journeysim.scenario.values_in_effect import compare_values
+from journeysim.scenario.values_in_effect import ChangedSetting
 
 SEGMENTS = {"priority": {"share": 0.5, "margin_per_year": 3000}, "ordinary": {"share": 0.5}}
 WAIT = {"extra_wait": "12 min"}
@@ -80,5 +80,5 @@ def test_equal_rates_by_segment_are_not_read_back_as_an_overall_rate():
         make_bank({}, TWO_DESKS, YEAR | {"churn_per_year": churn}).baseline_option
         for churn in (by_segment, 0.12)
     )
-    (change,) = compare_values(before, after, "market.churn_per_year", 0.12)
+    (change,) = ChangedSetting(before, after, "market.churn_per_year", 0.12).values
     assert (change.old, change.new) == (by_segment, 0.12)

@@ -136,7 +136,7 @@ def test_single_option_run_shows_no_differences():
 def test_scenario_shows_the_changes_of_each_option(run):
     shown = ParsedHtml(notebook_html(run.scenario))
     # The option has no description, so that cell is empty.
-    assert [NASTY, "staff.tellers.count: 3 → 4; costs 1,200 a year"] in shown.rows
+    assert [NASTY, "number of tellers: 3 → 4; costs 1,200 a year"] in shown.rows
     assert "Who waits less?" in shown.texts
     assert repr(run.scenario) == "Scenario('Small': 2 options, 5 replications of 2 days, seed 1)"
 

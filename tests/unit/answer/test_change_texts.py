@@ -1,0 +1,126 @@
+"""Every output words an option's changes from the same list, as a sentence or as a label."""
+
+import pytest
+
+from journeysim import load_scenario
+from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.wording.changes import describe_changes, summarise_changes
+from journeysim.answer.wording.sentences import name_option
+from journeysim.cli.texts.option_lines import describe_options
+from journeysim.explore.sliders import Slider, describe_moves
+from journeysim.language import capitalise, use_language
+from journeysim.report.drawing import build_drawing_content
+from journeysim.report.html.page_sections import tabulate_compared_options
+
+pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+
+MAP = {
+    "journey": "Office",
+    "arrivals": "8 per hour",
+    "staff": {"clerks": 3, "aides": 1},
+    "touchpoints": {
+        "desk": {"served_by": "clerks", "service_time": "6 min", "next": {"sign": "30%", "leave": "70%"}},
+        "sign": {"served_by": "aides", "service_time": "2-4 min"},
+    },
+}
+MARKET = {"months": 2, "branches": {"North": {"customers": 2000}, "South": {"customers": 2000}}}
+HELP = {"staff.aides.serves": ["sign", "desk"]}
+
+
+def load(changes, today=None, **keys):
+    options = {"A": {"set": today or {}}, "B": {"set": changes}}
+    return load_scenario({"scenario": "S", "journey": MAP, "options": options, **keys})
+
+
+def read_check(scenario):
+    return [*describe_options(scenario)][-1].text
+
+
+def read_cards(scenario):
+    today, option = scenario.options
+    content = build_drawing_content(option.journey, None, option="B", before=today, scenario=scenario)
+    return {change.text for card in content.cards for change in card.changes}
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize(
+    ("changes", "today", "english", "chinese"),
+    [
+        (HELP, {}, 'aides also serve the queue "desk"', "也接待在“desk”排队的客户"),
+        ({}, HELP, 'aides no longer serve the queue "desk"', "不再接待在“desk”排队的客户"),
+        ({"staff.clerks.count": 4}, {}, "clerks raised from 3 to 4", "由 3 增至 4"),
+        (
+            {"touchpoints.desk.service_time": "-50%"},
+            {},
+            "service time at desk shortened from 6 min to 3 min",
+            "由 6 分钟缩短为 3 分钟",
+        ),
+        (
+            {"touchpoints.desk.next": {"sign": "50%", "leave": "50%"}},
+            {},
+            'routes after desk changed from "sign 30%, the end 70%" to "sign 50%, the end 50%"',
+            "改为“sign 50%",
+        ),
+        ({"queues.desk.capacity": 9}, {}, "desk capacity set to 9", "设为 9"),
+    ],
+)
+def test_all_outputs_give_the_same_sentence_or_its_label(changes, today, english, chinese, language):
+    scenario = load(changes, today)
+    option = scenario.options[1]
+    with use_language(language):
+        ((sentence, label, _needs_label),) = describe_changes(scenario, option)
+        assert sentence == english if language == "en" else chinese in sentence
+        assert sentence in name_option("B", compare_definitions(scenario, *scenario.options))
+        assert read_check(scenario).endswith(sentence)
+        assert summarise_changes(scenario, option)[:-1] == capitalise(sentence)
+        assert tabulate_compared_options(scenario, ["B"]).rows[0][1] == label
+        assert read_cards(scenario) in ({sentence}, {label})
+
+
+def test_slider_for_staff_has_the_words_of_the_same_option():
+    scenario, slider = load({"staff.clerks.count": 4}), Slider("staff.clerks", "staff", "clerks", 3, (3, 4))
+    (change,) = describe_changes(scenario, scenario.options[1])
+    assert describe_moves([slider], {slider.name: 4}, scenario)["en"] == [change.sentence]
+
+
+@pytest.mark.parametrize("factor", [0, "-100%"])
+def test_closure_reads_as_a_closure(factor):
+    scenario = load({"branches.North.arrivals.volume_factor": factor}, market=MARKET)
+    said = "North closed; the customers of North go to South"
+    assert read_check(scenario) == f"B: {said}"
+    assert summarise_changes(scenario, scenario.options[1]) == f"{said}."
+    assert tabulate_compared_options(scenario, ["B"]).rows[0][1] == said.replace("; ", "\n")
+    (change,) = changes = compare_definitions(scenario, *scenario.options)
+    assert name_option("B", changes) == "B (North closed)"
+    assert (change.kind, change.facts["value"]) == ("setting", factor)
+
+
+def test_branch_that_keeps_its_appointments_is_not_closed():
+    scenario = load({"arrivals.volume_factor": 0}, set={"arrivals.appointments": {"per_day": 4}})
+    assert read_check(scenario) == "B: factor on arrivals changed from 1 to 0"
+
+
+@pytest.mark.parametrize(
+    ("changes", "sentence", "checked"),
+    [
+        (
+            {"staff.aides.serves": ["desk", "sign"]},
+            'Aides also serve the queue "desk".',
+            "queues served by aides: sign → desk, sign",
+        ),
+        (
+            {"touchpoints.desk.service_time": {"constant": "5 min"}},
+            "Service time at desk shortened from 6 min to 5 min on average.",
+            "service time at desk: 6 min → {constant: 5 min}",
+        ),
+        (
+            {"staff.clerks.count": {"09:00": 2, "12:00": 4, "14:00": 3}},
+            "Number of clerks changed.",
+            "number of clerks: 3 → {09:00: 2, 12:00: 4, 14:00: 3}",
+        ),
+    ],
+)
+def test_check_gives_the_label_if_the_sentence_omits_something(changes, sentence, checked):
+    scenario = load(changes)
+    assert summarise_changes(scenario, scenario.options[1]) == sentence
+    assert read_check(scenario) == f"B: {checked}"
