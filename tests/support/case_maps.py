@@ -172,3 +172,50 @@ def draw_setbacks(seed):
         routes = ["talk", {"talk": 0.5, "check": 0.5}, route([name, "talk"], in_person=name == "form")]
         steps[name] = {"failure_rate": 0.25, "if_failed": luck.choices(routes, (1, 1, 3))[0]} | steps[name]
     return data | {"arrivals": {"per_hour": 6}, "patience": "8 min"}
+
+
+def draw_dated_map(seed):
+    """Return a random map whose waits all have a date, and last long enough to join several days."""
+    luck = random.Random(f"dated {seed}")
+
+    def some(keys, chance=0.5):
+        return {key: value for key, value in keys.items() if luck.random() < chance}
+
+    endings = some({"outcome": "paid"}, 0.75)
+    can_withdraw = bool(endings) and luck.random() < 0.7
+
+    def wait(to, after=None, patience=None):
+        after = after or luck.choice(["3 days", "2 working days", "4-8 working days", "3-20 days"])
+        patience = patience or luck.choice(["4 days", "1-30 days", {"exponential": {"mean": "20 days"}}])
+        limits = {"acceptable_wait": "2-9 days"} | ({"patience": patience} if can_withdraw else {})
+        return {"to": to, "after": after} | some(limits)
+
+    hours = [{"mon-fri": "09:00-17:00"}, {"mon": "09:00-17:00", "thu-sat": "09:00-12:00, 13:00-15:00"}]
+    never = wait("talk", luck.choice(["1200 days", "900 working days"]), "800-1500 days")
+    data = {
+        "journey": f"Dated waits {seed}",
+        "country": luck.choice(["IE", "CN"]),
+        "hours": luck.choice(hours) | {"holiday": "closed"},
+        "arrivals": {"per_hour": {"09:00": 3, "10:30": 0, "11:00": 1}} | some({"day_factor": {"mon": 1.5}}),
+        "patience": "20 min",
+        "segments": {"young": {"share": 0.5}, "old": {"share": 0.5}},
+        "needs": {"loan": {"share": 0.7, "start": "form"}, "cash": {"share": 0.3, "start": "till"}},
+        "staff": {"advisers": {"count": 2, "cost_per_hour": 30} | some({"sickness_rate": 0.1}, 0.3)},
+        "touchpoints": {
+            "form": {"service_time": "8 min", "next": [never | {"probability": 0.1}, wait("talk")]},
+            "talk": {
+                "served_by": "advisers",
+                "service_time": "25 min",
+                "cost": 3.1,
+                "next": [wait("talk") | {"probability": 0.2}, wait("sign")],
+            }
+            | some({"if_abandoned": [wait("talk")]}),
+            "sign": {"served_by": "advisers", "service_time": "6 min"} | endings,
+            "till": {
+                "served_by": "advisers",
+                "service_time": "3 min",
+                "next": [wait("till") | {"probability": 0.3}, {"to": "leave"}],
+            },
+        },
+    }
+    return data | ({"outcomes": {"paid": {"kind": "success", "value": 100.1}}} if endings else {})

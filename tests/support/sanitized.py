@@ -15,6 +15,7 @@ from journeysim.scenario.scenario_loader import parse_scenario
 from tests.property import (
     test_branch_engines as engines,
     test_case_schedulers as schedulers,
+    test_dated_waits as dated,
     test_live_day as live,
 )
 from tests.support.branch.days import BUSY, EVERYTHING, changed, make_journey, simulate_test_batches
@@ -44,6 +45,8 @@ def simulate_cases() -> None:
         first, second = (make_journey(schedulers.draw_back_office(each)) for each in (seed, seed + 1000))
         schedulers.simulate([first, second], "compiled")
     schedulers.test_the_gap_in_a_markets_day_numbers_takes_no_time("compiled")
+    for seed in range(6):
+        dated.simulate_with_gap(make_journey(dated.draw_dated_map(seed)), "compiled")
     for changes in live.CHANGES.values():
         live.simulate([make_journey(changed(live.DESK, changes))] * 2)
 
@@ -113,6 +116,7 @@ def run_property_tests() -> None:
     test_market_spread.test_cascade_follows_ties_to_new_recipients()
     for seed in range(24):
         schedulers.test_schedulers_agree_while_the_map_changes(seed)
+        dated.test_compiled_waits_equal_their_reference(seed, has_log=seed % 2 == 1)
     with pytest.MonkeyPatch.context() as monkeypatch:
         schedulers.test_schedulers_agree_in_a_market_that_customers_leave(0, monkeypatch)
     live.test_random_maps_with_simultaneous_events()

@@ -204,7 +204,7 @@ class VisitSampler:
 
     def _drop_unstaffed(self, plan: BranchPlan, day: OpenDay, arrivals: ArrivalArrays) -> ArrivalArrays:
         """Leave out the customers who know that only the baseline staffs a touchpoint that they need."""
-        unstaffed = frozenset[str]()
+        unstaffed: frozenset[str] = frozenset()
         if self.baseline is not None and self.baseline is not self.journey:
             unstaffed = find_unstaffed_touchpoints(self.baseline, self.journey, day.date)
         unaware_share = None if self.market is None else self.market.unaware_share

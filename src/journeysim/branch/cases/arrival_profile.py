@@ -10,7 +10,7 @@ from journeysim.branch.model.day_plan import DayPlan
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.journey.schema.demand import RecordedArrivals
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import FloatArray, IntArray, array_to_ticks
+from journeysim.utils.units import FloatArray, array_to_ticks
 
 
 class ArrivalProfile(NamedTuple):
@@ -28,14 +28,10 @@ class ArrivalProfile(NamedTuple):
         """
         return _build_profile(plan.day, plan.recorded)
 
-    def to_ticks(self, shares: FloatArray) -> IntArray:
-        """Convert shares from 0 to 1 to times before closing, in ticks."""
-        ticks = np.rint(np.interp(shares * self.arrivals[-1], self.arrivals, self.ticks))
-        return np.asarray(np.minimum(ticks, self.ticks[-1] - 1), np.int64)
-
     def to_tick(self, share: float) -> int:
-        """Convert one share to a time."""
-        return int(self.to_ticks(np.array(share)))
+        """Convert a share from 0 to 1 to a time before closing, in ticks."""
+        tick = np.rint(np.interp(share * self.arrivals[-1], self.arrivals, self.ticks))
+        return int(min(tick, self.ticks[-1] - 1))
 
     def to_share(self, tick: int) -> float:
         """Convert a time to a share, which is 0 before opening and 1 after closing."""

@@ -2,24 +2,11 @@
 #ifndef CASE_CUSTOMERS_H
 #define CASE_CUSTOMERS_H
 
+#include "arrival_profile.h"
 #include "case_bank.h"
 
-/* Interpolates linearly, exactly as NumPy does. */
-static double interpolate(double x, const double *xs, const double *ys, int64_t size) {
-    int64_t above = 0, high = size;
-    while (above < high) {
-        if (xs[(above + high) / 2] <= x) above = (above + high) / 2 + 1;
-        else high = (above + high) / 2;
-    }
-    if (above == 0 || above == size) return ys[above ? size - 1 : 0];
-    return (ys[above] - ys[above - 1]) / (xs[above] - xs[above - 1]) * (x - xs[above - 1]) + ys[above - 1];
-}
-
-/* Converts a share of the day's arrivals to a time before closing. */
 static int64_t share_to_tick(const CaseDayInputs *day, double share) {
-    double arrivals = share * day->profile_arrivals[day->profile_size - 1];
-    int64_t tick = llrint(interpolate(arrivals, day->profile_arrivals, day->profile_ticks, day->profile_size));
-    return earlier_of(tick, day->closes - 1);
+    return find_profile_tick(share, day->profile_ticks, day->profile_arrivals, day->profile_size);
 }
 
 static inline int is_open(const CaseDayInputs *day, int64_t tick) { return day->opens <= tick && tick < day->closes; }

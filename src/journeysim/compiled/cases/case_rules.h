@@ -7,6 +7,19 @@
 
 #include "../branch/branch_day.h"
 
+#define TICKS_PER_DAY ((int64_t)24 * 60 << 20)
+#define MINUTES_PER_DAY 1440.0
+#define DELAY_RATIO_SCALE 1048576.0
+#define MAX_WAIT_DAYS 1e7 /* a later event never happens, and its tick could overflow */
+enum { MAX_WARM_UP_DAYS = 3 * 366 };
+
+static inline int compare(int64_t one, int64_t other) { return (one > other) - (one < other); }
+
+/* Returns the draw id that all visits of a case share; see ArrivalArrays.address_cases. */
+static inline DrawId address_case(int64_t case_id, uint32_t replication) {
+    return (DrawId){(uint32_t)case_id, 0, (uint32_t)(case_id >> 42), replication};
+}
+
 /* A routing rule that begins a wait, as in `FollowUp`. */
 typedef struct {
     int64_t origin, target; /* steps */
@@ -75,19 +88,22 @@ typedef struct {
     int64_t opens, closes, pause_count, profile_size;
     const int64_t *pauses; /* the start and end of each */
     const double *profile_ticks, *profile_arrivals;
-    /* the date */
-    int64_t number, run_number, until; /* the day on the clock, and in the run's numbering */
     const ChannelSpan *spans;
     const uint8_t *is_bank_day; /* by date */
-    int64_t span_count, date_count, today; /* `today` is an index into is_bank_day */
+    int64_t span_count, date_count;
+    /* the date, which begin_case_day() fills in */
+    int64_t number, run_number, until; /* the day on the clock, and in the run's numbering */
+    int64_t today;                     /* an index into is_bank_day */
     int64_t *step_counts, *need_counts, *busy; /* results */
 } CaseDayInputs;
 
-/* The visits of a day and their steps, as in ArrivalArrays and StepArrays. */
+/* Some visits and their steps, as in ArrivalArrays and StepArrays. */
 typedef struct {
     const int64_t *case_id, *contact, *person, *segment, *need, *case_day;
     const uint32_t *low, *high, *day;
-    const int64_t *visit, *step, *touchpoint, *joined, *started, *ended, *released, *group, *outcome, *follow_up;
+    const int64_t *position; /* of each visit's day in the batch */
+    const int64_t *visit, *step, *touchpoint, *queue, *joined, *started, *ended, *released, *group, *outcome;
+    const int64_t *follow_up;
     const RuleEffects *effects; /* NULL without optional queue rules */
     int64_t visit_count, step_count;
 } CaseVisits;

@@ -10,7 +10,7 @@ from math import ceil, inf
 
 from journeysim.branch.cases.contact_rows import Contact
 from journeysim.branch.cases.day_report import ClosedCase, VisitKey
-from journeysim.branch.cases.delays import DELAY_RATIO_SCALE
+from journeysim.branch.cases.delays import CONTACT_STREAM, DELAY_RATIO_SCALE
 from journeysim.branch.cases.follow_ups import CasePath, draw_time_share
 from journeysim.branch.cases.legs import DELAY, Leg, Wait
 from journeysim.branch.cases.out_of_hours import find_channel_opening
@@ -197,7 +197,7 @@ class CustomerSide:
     def _end_wait(self, case: WaitingCase, start: str, tick: int) -> tuple[Contact[int], CasePath]:
         """End a wait with a contact, and return the contact and the case's path."""
         wait, ratio = self._release(case), case.compute_delay_ratio(self.state.timers.now)
-        row = self._make_contact(case, start, case.origins.draw_words("follow-up", case.row), tick, ratio)
+        row = self._make_contact(case, start, case.origins.draw_words(CONTACT_STREAM, case.row), tick, ratio)
         return row, CasePath.of(self.today.plan, case.reached, case.origin, wait)
 
     def _make_contact(
@@ -243,7 +243,7 @@ class CustomerSide:
         for case, words, day, share in (each for each in asking if each.case.is_open):
             result = 1.0
             if case in due:
-                address = case.origins.draw_words("follow-up", case.row)
+                address = case.origins.draw_words(CONTACT_STREAM, case.row)
                 result = draw_time_share(case.origins.streams, address, today.day)
             if day < today.number:
                 timed.append((today.profile.to_tick(share * result), case, words))
