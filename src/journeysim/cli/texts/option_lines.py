@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from journeysim.cli.texts import map_lines
-from journeysim.cli.texts.map_lines import Line, describe_rushes, join_clauses, list_briefly
+from journeysim.cli.texts.map_lines import describe_rushes
+from journeysim.cli.texts.phrases import Line, join_clauses, list_briefly
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_lazy
 from journeysim.market.settings import MarketBranch

@@ -265,7 +265,7 @@ def build_changes_lane(row: CardRow) -> Lane:
 
     def list_texts(card: TouchpointCard) -> Iterator[tuple[str, Font, TextRole]]:
         for each in card.changes:
-            text = f"{each.tone.mark} {each.text}" if each.tone else each.text
+            text = f"{each.tone.mark if each.tone else '•'} {each.text}"
             yield text, Font(8, bold=True), TONE_INKS[each.tone]
 
     note = _("changes to the map, and clear effects: {better} better, {worse} worse")
