@@ -9,7 +9,6 @@ example is less precise than required.
 from __future__ import annotations
 
 import argparse
-import json
 import math
 import statistics
 import subprocess
@@ -17,7 +16,6 @@ import sys
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -39,6 +37,7 @@ from bench.scaling import MAX_TIME_RATIO, measure_scaling, print_scaling
 from bench.targets import measure_runs, measure_targets, print_runs, print_targets
 from bench.town import check_town_film
 from bench.trainers_page import FRAME_TARGET_MS, has_browser, measure_frames
+from bench.weeks import run_weeks_benchmark
 from journeysim.branch.theory.transient import Period, queue_day
 
 Engine = Callable[[BenchmarkModel, int, int], pl.DataFrame]
@@ -117,10 +116,7 @@ def main() -> int:
         print(f"DISAGREE {line}")
     if not mismatches:
         print("All engines agree on every mean wait and abandonment rate.")
-    today = datetime.now(UTC).date().isoformat()
     document = {
-        "date": today,
-        "machine": machine.describe_machine(),
         "days": {"a": options.days_a, "b": options.days_b},
         "repeats": options.repeats,
         "load_before": None if math.isnan(load) else round(load, 2),
@@ -143,7 +139,6 @@ def main() -> int:
         "help_s": [round(value, 4) for value in help_s],
         **{name: round(value, 2) for name, value in page_ms.items()},
     }
-    path: Path = options.out / machine.make_results_file_name(today)
     failed = [scaled.what for scaled in scaling if scaled.ratio > MAX_TIME_RATIO]
     for what in failed:
         print(f"FAILED CPU time grows too fast with the number of {what}")
@@ -152,12 +147,11 @@ def main() -> int:
         failed.append("animation")
     failed += ["town"] if options.days and not check_town_film() else []
     failed += check_same_day(same_day_ms) if same_day_ms else []
+    failed += run_weeks_benchmark(options.out if options.keep else None) if options.days else []
     if options.days and not options.no_release:
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(json.dumps(document, indent=1, allow_nan=False) + "\n")
-        print(f"Saved to {path}")
+        machine.save_results(document, options.out)
         if targets and markets and len(results) == len(TITLES):
             speed_page.main()
     return 1 if mismatches or failed else 0

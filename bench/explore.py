@@ -20,7 +20,6 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
-from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -184,17 +183,8 @@ def run_explore_benchmark(folder: Path | None, what_ifs: int = DEFAULT_WHAT_IFS)
         cells = "".join(f"{text:>9}" for text in speed_page.format_explore_cells(asdict(each)))
         print(f"{f'{each.what}, {each.unit}':62}{cells}{'' if each.is_met else '   MISSED'}")
     if folder is not None:
-        today = datetime.now(UTC).date().isoformat()
-        document = {
-            "date": today,
-            "machine": machine.describe_machine(),
-            "what_ifs": what_ifs,
-            "measurements": [asdict(each) for each in measurements],
-        }
-        path = folder / speed_page.EXPLORE_RESULTS_FOLDER / machine.make_results_file_name(today)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(json.dumps(document, indent=1, allow_nan=False) + "\n")
-        print(f"Saved to {path}")
+        results = {"what_ifs": what_ifs, "measurements": [asdict(each) for each in measurements]}
+        machine.save_results(results, folder / speed_page.EXPLORE_RESULTS_FOLDER)
     return measurements
 
 

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import importlib.metadata
+import json
 import math
 import os
 import platform
 import re
 import resource
 import subprocess
+from collections.abc import Mapping
+from datetime import UTC, datetime
 from pathlib import Path
 
 PACKAGES = ("journeysim", "simpy", "ciw", "numpy", "polars", "numba", "pydantic", "typer")
@@ -66,3 +69,13 @@ def make_results_file_name(date: str) -> str:
     """Return the name of a results file, such as ``2027-01-04-intel-xeon-processor-2-cores.json``."""
     name = re.sub(r"\((r|tm)\)", "", f"{get_processor_name()} {os.cpu_count()} cores", flags=re.IGNORECASE)
     return f"{date}-{re.sub(r'[^a-z0-9]+', '-', name.lower()).strip('-')}.json"
+
+
+def save_results(results: Mapping[str, object], folder: Path) -> None:
+    """Save results in a folder, with today's date and a description of the machine."""
+    today = datetime.now(UTC).date().isoformat()
+    document = {**results, "date": today, "machine": describe_machine()}
+    path = folder / make_results_file_name(today)
+    folder.mkdir(parents=True, exist_ok=True)
+    path.write_text(json.dumps(document, indent=1, allow_nan=False) + "\n")
+    print(f"Saved to {path}")

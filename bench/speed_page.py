@@ -23,11 +23,14 @@ RELEASE_RESULTS_FOLDER = "beside-release"
 """Subfolder of the results that holds the comparisons with the last release."""
 EXPLORE_RESULTS_FOLDER = "explore"
 """Subfolder of the results that holds the measurements of the live page."""
+WEEKS_RESULTS_FOLDER = "weeks"
+"""Subfolder of the results that holds the comparisons with the textbook mortgage."""
 
 PAGE_TEMPLATE = """\
 # Speed
 
-journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core.
+journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core. On a journey of weeks with
+few cases a day, however, it is [slower than a hand-written model](#where-a-hand-written-model-is-faster).
 
 `make bench` measured these figures on {date} (version {version}, {machine}, Python {python}). It also
 checks that journeysim, SimPy and Ciw agree on waits and abandonment. Speeds and ratios vary between
@@ -47,6 +50,21 @@ impatient customers (`bench/model_b.yaml`). *Textbook SimPy* follows the style o
 *Simulation only* covers sampling, simulation and metrics, and the *complete command* adds start-up and
 saving. Each figure is the best of two or three runs, except that cimba ran once, without recording steps,
 and Ciw's comes from its median wall-clock time relative to SimPy.
+
+## Where a hand-written model is faster
+
+The [guide's mortgage](../how-to/write-a-map.md#a-journey-of-weeks) has only six new cases a day. For
+{weeks_replications} replications of its three options, `journeysim run` takes {weeks_s:.1f} CPU seconds,
+**{weeks_times:.1f} times as long** as the {weeks_textbook_s:.1f} seconds of a textbook SimPy model
+(`bench/textbook_mortgage.py`; medians of three runs on {weeks_date}, including start-up). Each simulated day
+has a fixed cost, which matters little beside a thousand customers but dominates beside six.
+
+The textbook model only counts how the cases end. journeysim also scores every visit and case, records waits,
+backlogs, staff hours and costs by step and by day, gives every option the same customers, computes confidence
+intervals, and saves the run for later questions.
+
+A hand-written script also wins on any very small job, because each command first loads its libraries and
+validates the map. `journeysim check`, which simulates nothing, takes {check_s:.1f} CPU seconds.
 
 ## Typical tasks
 
@@ -94,6 +112,7 @@ def render_speed_page(results: dict[str, Any]) -> str:
     speeds = compute_throughputs(results)
     paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
     pooled = [row for row in paired["noise"] if "pooled_sd" in row]
+    weeks = load_newest_results(FOLDER / "results" / WEEKS_RESULTS_FOLDER)
     return PAGE_TEMPLATE.format(
         day_ms=f"{1e6 / results['targets'][0]['customers_per_s']:.1f}",
         date=results["date"],
@@ -104,6 +123,12 @@ def render_speed_page(results: dict[str, Any]) -> str:
             (name, f"{round(speed, -2):,.0f}", f"{speed / speeds['textbook SimPy']:.1f}")
             for name, speed in speeds.items()
         ),
+        weeks_replications=weeks["replications"],
+        weeks_s=weeks["cpu_s"],
+        weeks_textbook_s=weeks["textbook_cpu_s"],
+        weeks_times=weeks["cpu_s"] / weeks["textbook_cpu_s"],
+        weeks_date=weeks["date"],
+        check_s=next(pair["cpu_s"] for pair in paired["pairs"] if pair["what"].startswith("check ")),
         tasks=_format_rows(_list_tasks(results)),
         least_sd=f"{round(min(row['pooled_sd'] for row in pooled), -3):,}",
         most_sd=f"{round(max(row['pooled_sd'] for row in pooled), -3):,}",
