@@ -564,7 +564,7 @@ def _compute_most_per_shift(
     """Return a number of employees that no shift needs to exceed, which shortens the solver's search."""
     if problem.workers:
         return math.inf  # their own variables set a limit
-    on_curves = [curves.late[key].shape[1] for key in keys]
+    on_curves: list[int] = [curves.late[key].shape[1] for key in keys]
     return max(1, problem.rule.least, *problem.rule.least_of.values(), *on_curves)
 
 

@@ -41,6 +41,7 @@ class _UnscoredTask(BranchTask):
                 map_plan=compile_plan_with_bookings(self.baseline_journey, self.journey, self.weeks),
                 baseline=None if self.journey is self.baseline_journey else self.baseline_journey,
                 demand_factor=self._crowding,
+                joins_days=True,
             )
             measured = merge_days(batch for batch in batches if batch.days[0].number >= 0)
             tables = [batch.to_table().select(_COLUMNS) for batch in measured]
