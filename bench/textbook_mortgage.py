@@ -70,7 +70,9 @@ class Bank:
         with self.analysts.request() as turn:
             if turn not in (yield turn | env.timeout(gives_up - env.now)):
                 return "withdrawn"
+            valuation = env.process(self.work_while_open(draw.uniform(120, 360)))
             yield from self.work_while_open(draw.gammavariate(4, 30))
+        yield valuation
         if draw.random() < 0.25:
             return "declined"
         wait = self.draw_wait(draw.randint(5, 12))
