@@ -71,7 +71,7 @@ def test_rules_of_a_case_are_read_back(check):
     text = check(**LOAN)[0]
     assert "15 working days of the first contact, and the clock runs until the case ends at signing;" in text
     assert "valuation in parallel, and the case waits until all is done; then signing" in text
-    assert "customers withdraw after 30 days on average (25 days to 35 days)" in text
+    assert "customers withdraw after 30 days on average (25 to 35 days)" in text
 
 
 def test_either_group_serves_unless_the_server_stays(check):
@@ -81,7 +81,7 @@ def test_either_group_serves_unless_the_server_stays(check):
     }
     text = check(touchpoints=steps)[0]
     assert "then approval (the server stays with the customer meanwhile)" in text
-    assert "approval: 80 a day; managers or deputies; 2 min" in text
+    assert "approval: 80 a day; managers or deputies (in this order if several are free); 2 min" in text
 
 
 @pytest.mark.parametrize(
@@ -118,11 +118,132 @@ def test_plain_map_gets_no_line_about_what_it_does_not_use():
     assert sum(lengths.values()) == 11
 
 
-def test_share_is_named_if_the_next_steps_volume_does_not_show_it(check):
-    steps = {"desk": DESK | {"next": {"advice": 0.25, "leave": 0.75}}, "advice": {"service_time": "1 min"}}
-    assert "then" not in check(touchpoints=steps)[0]
-    door = {"door": {"next": {"desk": 0.5, "advice": 0.5}}}
-    assert "then advice (25%) or the end (75%)" in check(touchpoints=door | steps)[0]
+ADVICE = {"advice": {"service_time": "1 min"}}
+PARALLEL = LOAN["touchpoints"] | {"desk": DESK | {"next": "review"}}
+
+
+def desk_then(route, **keys):
+    return {"touchpoints": {"desk": DESK | {"next": route} | keys} | ADVICE}
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        (desk_then("advice"), "first served advice:"),
+        (desk_then({"advice": 0.995, "leave": 0.005}), "first served; then advice (99.5%) advice:"),
+        (desk_then([{"to": "advice", "probability": 0.3}, "leave"]), "then advice (30%) advice:"),
+        (desk_then([{"to": "leave", "probability": 0.3}, "advice"]), "then the end (30%), or else advice"),
+        (
+            desk_then("leave", failure_rate=0.1, if_failed="advice"),
+            "10% fail and go to advice; otherwise the end",
+        ),
+        (desk_then({"to": "advice", "after": "1 day"}), "then advice after 1 day"),
+        (desk_then({"to": "advice", "after": "1-3 working days"}), "2 working days (1 to 3 working days)"),
+        (
+            desk_then(
+                {
+                    "to": "advice",
+                    "after": "9 days",
+                    "status_enquiries": {"to": "desk", "per_week": [0.2, 0.4]},
+                }
+            )
+            | {"outcomes": {"closed": {"kind": "success"}}},
+            "asks about progress at desk 0.2 times in week 1, then 0.4 times a week",
+        ),
+        (
+            desk_then("advice", queue={"balk": {"at_length": 4, "expected_wait": True, "probability": 0.3}})
+            | {"segments": {"all": {"share": 1, "acceptable_wait": "5 min"}}},
+            "30% refuse to queue if 4 are already waiting or they expect an unacceptable wait",
+        ),
+        (
+            {"staff": {"aides": {"count": 1, "serves": ["advice", "desk"]}, "clerks": 2}}
+            | {"touchpoints": {"desk": DESK, "advice": DESK | {"served_by": "aides"}}},
+            "clerks or aides (in this order if several are free)",
+        ),
+        (
+            LOAN | {"touchpoints": PARALLEL | {"valuation": FILE | {"failure_rate": 0.25}}},
+            "25% fail and leave; otherwise the case goes on signing: 3 a day",
+        ),
+        (
+            LOAN | {"touchpoints": PARALLEL | {"review": PARALLEL["review"] | {"failure_rate": 0.1}}},
+            "until the case ends at review or signing;",
+        ),
+        (
+            {"arrivals": {"per_hour": {"07:00": 1, "08:00": 4, "12:00": 6, "18:00": 9}}},
+            "per hour: 4 from 08:00, 6 from 12:00 Staff",
+        ),
+        (
+            {"arrivals": {"per_hour": {"周一至周五": {"09:00": 4, "18:00": 9}}}},
+            "(4 from 09:00) Staff",
+        ),
+    ],
+)
+def test_routes_and_rules_are_read_back(check, changes, expected):
+    assert expected in check(**changes)[0]
+
+
+@pytest.mark.parametrize(
+    ("minutes", "expected"),
+    [
+        (["00"], "3 from 11:00, 9 from 12:00, 3 from 13:00"),
+        (["00", "30"], "48 entries of 3 to 9; peak: 9 from 12:00"),
+    ],
+)
+def test_timetable_is_written_out_or_summarised(check, minutes, expected):
+    rates = {f"{hour:02}:{minute}": 9 if hour == 12 else 3 for hour in range(24) for minute in minutes}
+    assert expected in check(hours="00:00-24:00", arrivals={"per_hour": rates})[0]
+
+
+@pytest.mark.parametrize("days", ["mon-fri", "mon-wed"])
+def test_roster_file_replaces_shifts(check, tmp_path, days):
+    rows = "".join(f"2027-01-0{day},09:00,2\n" for day in range(4, 9))
+    (tmp_path / "r.csv").write_text(f"day,time,n\n{rows}", encoding="utf-8")
+    count = {"file": "r.csv", "day": "day", "time": "time", "count": "n"}
+    count["instead_of"] = {"all": {"people": 2, "on": days}}
+    text = check(staff={"clerks": {"count": count, "shifts": {"all": {"people": 2, "on": "mon-fri"}}}})[0]
+    assert "which replaces the shifts all (2 people, Mon to" in text
+    assert ("added up" in text, "applied on top" in text) == (False, days != "mon-fri")
+
+
+def test_folding_keeps_a_jump_and_the_order_of_steps(check):
+    steps = {f"s{n}": DESK | {"next": f"s{n + 1}" if n < 17 else "leave"} for n in range(18)}
+    steps["s13"] |= {"next": {"s14": 0.8, "s1": 0.2}}
+    text = check(touchpoints=steps)[0]
+    assert "see --json for s9, s10, s11, s12 s13:" in text
+    assert "then s14 (80%) or s1 (20%) see --json for s14, s15, s16, s17" in text
+
+
+@pytest.mark.parametrize("route", ["leave", {"to": "second", "after": "2 days"}, "second"])
+def test_forms_add_up_only_within_a_visit(check, route):
+    form = {"channel": "app", "service_time": "4 min"}
+    needs = {"a": {"share": 0.5, "start": "first"}, "b": {"share": 0.5, "start": "second"}}
+    steps = {"first": form | {"next": route}, "second": form | {"next": "desk"}, "desk": DESK}
+    assert ("counts as waiting" in check(needs=needs, touchpoints=steps)[0]) == (route == "second")
+
+
+def test_head_start_is_said_once(check):
+    segments = {"gold": {"share": 0.2, "head_start": "3 min"}, "plain": {"share": 0.8}}
+    text = check(segments=segments, touchpoints={"desk": DESK, "till": DESK})[0]
+    assert (text.count("head start"), text.count("first come, first served")) == (1, 2)
+
+
+def test_rare_visits_are_not_rounded_to_zero(check):
+    assert (
+        "0.042 visits each a year"
+        in check(scenario={"market": {"customers": 25000}}, arrivals="4 per day")[0]
+    )
+
+
+def test_chinese_names_days_and_routes(check):
+    route = [{"to": "advice", "probability": 0.1}, {"to": "survey", "probability": 0.2}, {"to": "exit"}]
+    steps = {"desk": DESK | {"next": route, "channel": "phone"}, "advice": {}, "survey": {}, "exit": {}}
+    factors = {"20th or after": 1.1, "2nd tue": 1.2, "last mon": 1.3, "before 发薪日": 1.4}
+    changes = {"day_types": {"发薪日": ["5th or before"]}, "arrivals": {"per_hour": 5, "day_factor": factors}}
+    text = check("--lang", "zh", touchpoints=steps, **changes)[0]
+    days = "5日（非工作日则提前） 20日（非工作日则顺延） 每月第2个周二 每月最后一个周一 发薪日之前"
+    for part in (*days.split(), "渠道：电话", "没有人放弃排队", "，否则survey（20%），其余exit"):
+        assert part in text.replace(" ", "")
+    assert "其余exit" not in text
 
 
 def test_blame_is_either_in_the_scoring_or_not_used(check):

@@ -37,7 +37,7 @@ EXEMPT = {
     "touchpoints.*.0.name": "only lets a scenario refer to the rule",
     "channels.*.hours.at_close": "a channel with its own hours has no queue to send away",
     "touchpoints.*.if_failed.0.keep_server": "refused after a setback",
-    "recorded.staff.*.usual* recorded.staff.*.shifts* *.count.instead_of*": (
+    "recorded.staff.*.usual* recorded.staff.*.shifts*": (
         "a copy of the group's own roster, which is read back; the program writes it to detect later changes"
     ),
 }

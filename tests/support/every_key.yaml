@@ -210,7 +210,17 @@ log:
   segments: &segments {gold: {share: 0.2}, plain: {share: 0.8}}
   needs: &needs {cash: {share: 0.7, start: desk}, loan: {share: 0.3, start: desk}}
   staff:
-    clerks: {count: &rows {file: rows.csv, day: day, time: time, count: agents, more: 1}}
+    clerks:
+      count: &rows
+        file: rows.csv
+        day: day
+        time: time
+        count: agents
+        more: 1
+        instead_of:
+          early:
+            {people: 1, "on": mon-thu, except: 10th, hours: "09:00-16:00", break: 30 min, between: "11:00-14:00"}
+      shifts: {day: {people: 1, "on": mon-fri}}
     helpers: {count: &grid {file: grid.xlsx, sheet: staff, team: Counter}}
   touchpoints: &desk {desk: {served_by: [clerks, helpers], service_time: 5 min}}
 

@@ -160,6 +160,7 @@ def without_labels(language: str) -> str:
 _WAITING_VOCABULARY = {
     "ticket": {"中途离开": "弃号", "中途\n离开": "弃号\n"},
     "phone": {
+        "没有人中途离开": "没有人放弃排队",
         "中途离开": "排队中放弃",
         "中途\n离开": "排队中\n放弃",
         "取号": "来电",

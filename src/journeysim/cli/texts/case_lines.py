@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import product
+from math import inf
 
 from journeysim.cli.texts.phrases import (
     Line,
@@ -15,7 +17,12 @@ from journeysim.cli.texts.phrases import (
 from journeysim.cli.texts.step_lines import UNSERVED_ROUTES
 from journeysim.journey.checks.endings import compute_endings
 from journeysim.journey.checks.outcomes import iter_reachable_rules
-from journeysim.journey.checks.routes import find_all_targets
+from journeysim.journey.checks.routes import (
+    find_all_targets,
+    find_parallel_steps,
+    iter_rule_shares,
+    name_ending,
+)
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, CaseOutcome, find_reachable_nodes, parse_time_limit
 from journeysim.language import _, gettext_noop, translate_name, translate_plural
@@ -93,13 +100,24 @@ def _list_last_steps(journey: Journey, need: str) -> list[str]:
     points, settings = journey.touchpoints, journey.needs[need]
     starts = [settings.promised_from or settings.start, *settings.entry_points[1:]]
     later = find_reachable_nodes(starts, lambda name: find_all_targets(points[name]))
-    parallel = {name for point in points.values() for name in point.in_parallel}
-    exits = (
+    reachable = dict.fromkeys(name for name, *_rule in iter_reachable_rules(journey, need))
+    parallel = find_parallel_steps(journey)
+    return [
         name
-        for name, _position, rule in iter_reachable_rules(journey, need)
-        if LEAVE in dict(rule.targets) and (rule.outcome or name not in parallel)
-    )
-    return [name for name in dict.fromkeys(exits) if name in later]
+        for name in reachable
+        if name in later
+        and any(ending != "other" or name not in parallel for ending in _iter_endings(journey, name, need))
+    ]
+
+
+def _iter_endings(journey: Journey, name: str, need: str) -> Iterator[str]:
+    """Yield the outcomes with which a case can leave a step after a service, failed or not."""
+    point = journey.touchpoints[name]
+    for key, segment, failed, waited in product(
+        point.result_shares, journey.segments, (False, True), (0, inf)
+    ):
+        routes = iter_rule_shares(point, segment, need, failed_before=failed, waited_min=waited, key=key)
+        yield from (name_ending(key, each.rule) for each in routes if each.target == LEAVE and each.share)
 
 
 def _describe_outcome(journey: Journey, outcome: CaseOutcome) -> Iterator[str]:

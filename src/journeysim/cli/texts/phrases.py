@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import reduce
 from itertools import product
 from string import Formatter
 from typing import Any, NamedTuple
@@ -16,15 +18,21 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import to_day_keys
 from journeysim.journey.schema.sketch import DEFAULT_CV
+from journeysim.journey.yaml.document import Loc, format_loc
 from journeysim.journey.yaml.keys import get_facts
-from journeysim.language import _, gettext_noop, translate_name
+from journeysim.language import _, gettext_noop, translate_name, translate_plural
 from journeysim.utils.units import MINUTES_PER_DAY, format_duration, format_time
 
 Kinds = list[tuple[str, str]]
 """Combinations of a segment and a need."""
 _MAX_LISTED = 6
-_MAX_ENTRIES = 10
+_MAX_ENTRIES = 24
 """The length of the longest timetable that is written out."""
+_CHANNELS = {
+    "self-service": gettext_noop("self-service"),
+    "phone": gettext_noop("phone"),
+    "app": gettext_noop("app"),
+}
 _FAMILIES = {
     "exponential": gettext_noop("exponential"),
     "normal": gettext_noop("normal"),
@@ -59,15 +67,38 @@ def group_alike(clauses_by_name: Mapping[str, Iterable[str]]) -> Iterator[Line]:
 
 def list_briefly(names: Iterable[str], separator: str = "") -> str:
     """Join the first few names, by default with commas, and count the rest."""
-    shown = [*map(translate_name, names)]
-    if (more := len(shown) - _MAX_LISTED) > 1:
-        shown[_MAX_LISTED:] = [_("{n} others").format(n=more)]
-    return (separator or _(", ")).join(shown)
+    return (separator or _(", ")).join(_shorten(names))
 
 
 def list_alternatives(names: Iterable[str]) -> str:
-    """Join names of which any one will do."""
-    return list_briefly(names, _(" or "))
+    """Join the first few names, of which any one will do."""
+    return join_alternatives(_shorten(names))
+
+
+def _shorten(names: Iterable[str]) -> list[str]:
+    shown = [*map(translate_name, names)]
+    if (more := len(shown) - _MAX_LISTED) > 1:
+        shown[_MAX_LISTED:] = [_("{n} others").format(n=more)]
+    return shown
+
+
+def join_alternatives(texts: Iterable[str]) -> str:
+    """Join any number of texts with "or"."""
+    return reduce(
+        lambda first, second: _("{one} or {another}").format(one=first, another=second), [*texts] or [""]
+    )
+
+
+def is_used(journey: Journey, loc: Loc, unused: Collection[str]) -> bool:
+    """Return whether a setting is missing from the ``unused`` paths, which have their own section."""
+    path = format_loc(journey.document.spell(loc))
+    return not any(each.endswith(path) for each in unused)
+
+
+def name_channel(channel: str) -> str:
+    """Return a channel's label or, if it is one of the usual channels, its translation."""
+    label = translate_name(channel)
+    return _(_CHANNELS[label]) if label in _CHANNELS else label
 
 
 def add_details(text: str, details: Iterable[str]) -> str:
@@ -93,6 +124,7 @@ def describe_settings(
         "time": format_minutes,
         "name": translate_name,
         "names": list_briefly,
+        "channel": name_channel,
         "timetable": format_timetable,
     }
     for attribute, phrase in phrases.items():
@@ -123,15 +155,22 @@ def format_share(share: float) -> str:
 
 
 def format_range(ascending: Iterable[str]) -> str:
-    """Return the first and the last value, or only one if they read the same."""
+    """Return the first and the last value with their unit once, or only one if they read the same."""
     low, *higher = dict.fromkeys(ascending)
-    return _("{low} to {high}").format(low=low, high=higher[-1]) if higher else low
+    if not higher:
+        return low
+    number, _space, unit = low.partition(" ")
+    if re.fullmatch(rf"\S+ {re.escape(unit)}s?", higher[-1]):
+        low = number
+    return _("{low} to {high}").format(low=low, high=higher[-1])
 
 
 def format_minutes(minutes: float) -> str:
     """Format a duration, rounded in the unit in which it is shown."""
     if minutes < 0:
         return f"-{format_minutes(-minutes)}"
+    if minutes == MINUTES_PER_DAY:
+        return translate_plural("{n} day", "{n} days", 1).format(n=1)
     unit = next(
         (unit for unit in (MINUTES_PER_DAY, 60) if minutes >= 2 * unit), 1 if minutes >= 1 else 1 / 60
     )
@@ -196,9 +235,9 @@ def format_timetable(value: Any, form: Callable[[Any], str] = "{:,g}".format) ->
     """Format a setting that can differ by day, by time of day or by both."""
     if not isinstance(value, dict):
         return form(value)
-    entries = sum(len(each) if isinstance(each, dict) else 1 for each in value.values())
-    if entries > _MAX_ENTRIES:
-        return _("a timetable of {n} entries (see --calendar)").format(n=entries)
+    entries = [*_iter_entries(value)]
+    if len(entries) > _MAX_ENTRIES:
+        return _summarise_timetable(entries, form)
     parts = []
     for key, each in value.items():
         text = format_timetable(each, form)
@@ -209,6 +248,25 @@ def format_timetable(value: Any, form: Callable[[Any], str] = "{:,g}".format) ->
         else:
             parts.append(f"{format_days_heading(key)} {text}")
     return _(", ").join(parts)
+
+
+def _iter_entries(value: Any, *keys: int | str) -> Iterator[tuple[Any, dict[Any, Any]]]:
+    """Yield each value of a timetable, with a timetable of that entry alone."""
+    if isinstance(value, dict):
+        for key, each in value.items():
+            yield from _iter_entries(each, *keys, key)
+    else:
+        yield value, reduce(lambda inner, key: {key: inner}, reversed(keys), value)
+
+
+def _summarise_timetable(entries: list[tuple[Any, dict[Any, Any]]], form: Callable[[Any], str]) -> str:
+    """Give the range and the peak of a timetable of numbers, and the first entries of any other."""
+    if not all(isinstance(value, int | float) for value, _entry in entries):
+        return list_briefly(format_timetable(entry, form) for _value, entry in entries)
+    values = format_range(map(form, sorted(value for value, _entry in entries)))
+    _highest, peak = max(entries, key=lambda entry: entry[0])
+    text = _("{n} entries of {range}; peak: {entry}")
+    return text.format(range=values, n=len(entries), entry=format_timetable(peak, form))
 
 
 def format_file(section: BaseModel, *omitted: str) -> str:

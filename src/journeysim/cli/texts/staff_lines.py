@@ -14,6 +14,7 @@ from journeysim.cli.texts.phrases import (
     format_range,
     format_timetable,
     group_alike,
+    join_alternatives,
     join_clauses,
     list_briefly,
 )
@@ -72,7 +73,10 @@ def _describe_roster(journey: Journey, name: str) -> Iterator[str]:
     yield size.format(n=format_range(map(str, counts)))
     if isinstance(group.count, RosterFile | dict):
         yield _format_count(group.count)
-    if group.count and group.shifts:
+    if group.replaced_shifts:
+        if group.shifts != group.replaced_shifts:
+            yield _("the difference between those shifts and the present ones is applied on top")
+    elif group.count and group.shifts:
         yield _("count and shifts are added up")
     if group.more:
         yield _("extra staff: {timetable}").format(timetable=format_timetable(group.more, "{:+}".format))
@@ -86,9 +90,17 @@ def _describe_roster(journey: Journey, name: str) -> Iterator[str]:
 
 
 def _format_count(count: object) -> str:
-    if isinstance(count, RosterFile):
-        return _("rostered in {file}").format(file=format_file(count, "instead_of"))
-    return format_timetable(count)
+    if not isinstance(count, RosterFile):
+        return format_timetable(count)
+    file = format_file(count, "instead_of")
+    if not count.instead_of:
+        return _("rostered in {file}").format(file=file)
+    shifts = (
+        add_details(translate_name(name), _describe_shift(each)) for name, each in count.instead_of.items()
+    )
+    return _("rostered in {file}, which replaces the shifts {names}").format(
+        file=file, names=list_briefly(shifts)
+    )
 
 
 def _format_people(people: int | tuple[str, ...]) -> str:
@@ -100,10 +112,9 @@ def _format_people(people: int | tuple[str, ...]) -> str:
 def _describe_duties(journey: Journey, group: StaffGroup) -> Iterator[str]:
     """Yield which queues a group prefers or only helps with, and how fast and reliably it works."""
     if len(group.serves) > 1 and group.takes == "by_preference":
-        yield _("{queue} first").format(queue=translate_name(group.serves[0]))
-        yield from (_("then {names}").format(names=translate_name(name)) for name in group.serves[1:-1])
+        yield _("queues in order of preference: {names}").format(names=list_briefly(group.serves))
     for _loc, queue, threshold in group.served_from():
-        if limits := _(" or ").join(describe_settings(journey, threshold, _THRESHOLD_PHRASES)):
+        if limits := join_alternatives(describe_settings(journey, threshold, _THRESHOLD_PHRASES)):
             yield _("help at {queue} only {limits}").format(queue=translate_name(queue), limits=limits)
     yield from describe_settings(journey, group, _GROUP_PHRASES)
     if rule := group.speeds_up:

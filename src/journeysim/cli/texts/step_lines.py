@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from itertools import pairwise
+from itertools import compress, pairwise
 
 import numpy as np
 
@@ -18,19 +18,23 @@ from journeysim.cli.texts.phrases import (
     format_number,
     format_share,
     group_alike,
+    is_used,
+    join_alternatives,
     join_clauses,
     list_all_kinds,
     list_alternatives,
     list_briefly,
 )
 from journeysim.experience.parameters import WaitingRules
-from journeysim.experience.perception import SELF_SERVICE_CHANNELS
 from journeysim.journey.checks.enquiries import add_enquiry_steps
-from journeysim.journey.checks.routes import compute_case_state_steps, find_all_targets
+from journeysim.journey.checks.routes import (
+    compute_case_state_steps,
+    compute_fundamental_matrix,
+    find_parallel_steps,
+)
 from journeysim.journey.checks.withdrawals import get_delay
-from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule, RuleCondition, Touchpoint
-from journeysim.journey.yaml.document import format_loc
 from journeysim.language import _, gettext_noop, translate_name, translate_plural
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, format_duration
 
@@ -40,7 +44,7 @@ UNSERVED_ROUTES = {
     "if_rejected": gettext_noop("those who are turned away {route}"),
 }
 _ORDINARY_PHRASES = {
-    "channel": gettext_noop("channel: {name}"),
+    "channel": gettext_noop("channel: {channel}"),
     "cost": gettext_noop("costs {money} each time"),
 }
 _UNUSUAL_PHRASES = {
@@ -90,19 +94,31 @@ def describe_steps(journey: Journey) -> Iterator[Line]:
     for name, steps in count_steps(journey).items():
         point, kinds = journey.touchpoints[name], list_kinds(journey, steps)
         lines = journey.lines_of(point)
-        basics = [list_alternatives(journey.groups_serving(lines)) or _("no staff")]
+        basics = [_describe_servers(journey, point)]
         if steps.sum() > 1e-9 and not journey.is_default("arrivals"):
             basics.insert(0, _("{n} a day").format(n=format_number(steps.sum())))
         if ("touchpoints", name) not in missing:
             basics.append(format_lengths(point.service_time, kinds))
         orders = dict.fromkeys(_describe_order(journey, journey.queues[line]) for line in lines)
         ordinary = [*_describe_start(journey, name), *describe_settings(journey, point, _ORDINARY_PHRASES)]
-        remarks, setbacks = [*_list_remarks(journey, name, kinds)], [*_list_setbacks(point, kinds)]
-        route = _describe_next(journey, name, following[name], kinds)
-        has_pause = any(rule.after is not None or rule.keep_server for rule in point.get_rules("next"))
-        is_ordinary = not (remarks or setbacks or has_pause) and {*orders} <= {_("first come, first served")}
-        clauses = [*basics, *orders, *ordinary, *remarks, *route, *setbacks]
+        remarks = [*_list_remarks(journey, name, kinds)]
+        routes = [*_list_routes(journey, name, following[name], kinds)]
+        is_ordinary = not (remarks or routes) and {*orders} <= {_("first come, first served")}
+        clauses = [*basics, *orders, *ordinary, *remarks, *routes]
         yield Line(join_clauses(name, clauses), name if is_ordinary else "")
+
+
+def _describe_servers(journey: Journey, point: Touchpoint) -> str:
+    """Name the groups that serve a step, beginning with the one that takes a customer if several are free."""
+    lines = journey.lines_of(point)
+
+    def rank(group: str) -> int:
+        return min(place for place, queue in enumerate(journey.staff[group].serves) if queue in lines)
+
+    groups = sorted(journey.groups_serving(lines), key=rank)
+    has_order = len(groups) > 1 and len(lines) == 1 and not point.without_customer
+    order = [_("in this order if several are free")] if has_order else []
+    return add_details(list_alternatives(groups) or _("no staff"), order)
 
 
 def _describe_start(journey: Journey, name: str) -> Iterator[str]:
@@ -112,35 +128,37 @@ def _describe_start(journey: Journey, name: str) -> Iterator[str]:
         yield _("first step for {names}").format(names=list_briefly(needs))
 
 
-def _describe_next(journey: Journey, name: str, following: str, kinds: Kinds) -> Iterator[str]:
-    """Yield what follows a service, unless it is the next line, whose volume shows how many go there."""
-    points, rules = journey.touchpoints, journey.touchpoints[name].get_rules("next")
-    targets = {to for rule in rules for to, _share in rule.targets} or {LEAVE}
-    if targets == {following, LEAVE} and following != LEAVE:
-        sources = [other for other, point in points.items() if following in find_all_targets(point)]
-        is_evident = sources == [name] and all(need.start != following for need in journey.needs.values())
-    else:
-        is_parallel = any(name in point.in_parallel for point in points.values())
-        is_evident = targets == {LEAVE if is_parallel else following}
-    if not is_evident or any(rule.when or rule.after or rule.keep_server or rule.outcome for rule in rules):
-        yield _("then {names}").format(names=_describe_route(rules, kinds, is_served=True) or _("the end"))
+def _list_routes(journey: Journey, name: str, following: str, kinds: Kinds) -> Iterator[str]:
+    """Yield what follows a failure, a success and a lost wait, unless all customers go to the next line."""
+    point = journey.touchpoints[name]
+    if point.failure_rate:
+        route = _describe_route(point.get_rules("if_failed"), kinds)
+        text = _("{share} fail and {route}") if route else _("{share} fail and leave")
+        yield text.format(share=format_share(point.failure_rate), route=route)
+    is_parallel = name in find_parallel_steps(journey)
+    end = _("the case goes on") if is_parallel else _("the end")
+    route = _describe_route(point.get_rules("next"), kinds, end, is_end_implied=not is_parallel) or end
+    if route != (_("the end") if following == LEAVE else translate_name(following)):
+        yield (_("otherwise {names}") if point.failure_rate else _("then {names}")).format(names=route)
+    for key, text in UNSERVED_ROUTES.items():
+        if rules := point.get_rules(key):
+            yield _(text).format(route=_describe_route(rules, kinds))
 
 
 def _describe_order(journey: Journey, queue: Queue) -> str:
     """Say whom a queue serves first. Priorities that are all equal leave the order of arrival."""
     clauses = []
     if queue.call_ratio:
-        turns = list_briefly(f"{translate_name(name)} {n}" for name, n in queue.call_ratio.items())
+        names = {"other": _("others")} | {
+            name: translate_name(name) for name in (*journey.segments, *journey.needs)
+        }
+        turns = list_briefly(f"{names[name]} {n}" for name, n in queue.call_ratio.items())
         clauses.append(_("called in turns ({turns})").format(turns=turns))
     if queue.discipline == "shortest_service":
         clauses.append(_("shortest service first"))
     if queue.discipline == "priority" and (ranks := _list_ranks(journey)[:-1]):
         clauses.append(_("by priority, {names} first").format(names=ranks[0]))
         clauses += [_("then {names}").format(names=names) for names in ranks[1:]]
-    for name, segment in journey.segments.items():
-        if segment.head_start:
-            text = _("head start for {names}").format(names=translate_name(name))
-            clauses.append(add_details(text, [format_minutes(segment.head_start)]))
     return _("; ").join(clauses) or _("first come, first served")
 
 
@@ -174,45 +192,49 @@ def _list_remarks(journey: Journey, name: str, kinds: Kinds) -> Iterator[str]:
     yield from describe_settings(journey, point, _UNUSUAL_PHRASES, kinds)
 
 
-def _list_setbacks(point: Touchpoint, kinds: Kinds) -> Iterator[str]:
-    if point.failure_rate:
-        route = _describe_route(point.get_rules("if_failed"), kinds)
-        text = _("{share} fail and {route}") if route else _("{share} fail and leave")
-        yield text.format(share=format_share(point.failure_rate), route=route)
-    for key, text in UNSERVED_ROUTES.items():
-        if rules := point.get_rules(key):
-            yield _(text).format(route=_describe_route(rules, kinds))
+def _describe_route(
+    rules: tuple[RoutingRule, ...], kinds: Kinds, end: str = "", *, is_end_implied: bool = False
+) -> str:
+    """Say where rules lead, in the order in which they are tried.
+
+    ``end`` stands for leaving after a successful service, and is empty for the rules of a setback. If it is
+    implied, it is not said of those who are left over at the last rule.
+    """
+    moves = [_describe_moves(rule, kinds, end) for rule in rules]
+    if rules and is_end_implied and not (rules[-1].outcome or rules[-1].when or rules[-1].probability < 1):
+        moves[-1].pop(LEAVE, None)
+    text, *others = [join_alternatives(each.values()) for each in moves if each] or [""]
+    for number, other in enumerate(others, 1):
+        joint = _("{one}, or else {another}") if number == len(others) else _("{one}, failing that {another}")
+        text = joint.format(one=text, another=other)
+    return text
 
 
-def _describe_route(rules: tuple[RoutingRule, ...], kinds: Kinds, *, is_served: bool = False) -> str:
-    """Say what follows a service or a setback, in the order in which the rules are tried."""
-    return _(", or else ").join(_describe_rule(rule, kinds, is_served=is_served) for rule in rules)
-
-
-def _describe_rule(rule: RoutingRule, kinds: Kinds, *, is_served: bool) -> str:
-    if is_served:
-        ending = _("the outcome “{outcome}”") if rule.outcome else _("the end")
+def _describe_moves(rule: RoutingRule, kinds: Kinds, end: str) -> dict[str, str]:
+    """Describe the way to each target of a rule."""
+    if end:
+        ending = _("the outcome “{outcome}”") if rule.outcome else end
         onward = "{step}" if rule.after is None else _("{step} after {time}")
     else:
         ending = _("leave as {outcome}") if rule.outcome else _("leave unserved")
         onward = _("go to {step}") if rule.after is None else _("come back to {step} after {time}")
     time = "" if rule.after is None else _format_delay(rule, kinds)
-    moves = []
+    moves = {}
     for to, share in rule.targets:
         move = ending if to == LEAVE else onward
         move = move.format(step=translate_name(to), outcome=translate_name(rule.outcome or ""), time=time)
         details = [*_list_conditions(rule.when)] if rule.when else []
         if (chance := share * rule.probability) < 1:
-            details.append(format_share(chance))
+            details.append(f"{100 * chance:.3g}%")
         if rule.keep_server:
             details.append(_("the server stays with the customer meanwhile"))
-        moves.append(add_details(move, details))
-    return _(" or ").join(moves)
+        moves[to] = add_details(move, details)
+    return moves
 
 
 def _list_conditions(when: RuleCondition) -> Iterator[str]:
     for names in filter(None, (when.segment, when.need)):
-        yield _("only {names}").format(names=_(" or ").join(map(translate_name, names)))
+        yield _("only {names}").format(names=join_alternatives(map(translate_name, names)))
     if when.failed_before is not None:
         yield _("after an earlier failure") if when.failed_before else _("with no earlier failure")
     if when.waited_over_min is not None:
@@ -244,18 +266,25 @@ def describe_scoring(journey: Journey, rules: WaitingRules, unused: Collection[s
 
 
 def _find_long_forms(journey: Journey, free_min: float) -> list[str]:
-    """Return the steps at forms and machines, if their mean times add up to more than ``free_min``."""
-    minutes = {}
-    for name, point in journey.touchpoints.items():
+    """Return the steps at forms and machines, where a customer can expect over ``free_min`` in one visit."""
+    points, forms, long = journey.touchpoints, set[str](), set[str]()
+    for name, point in points.items():
         servers = {journey.staff[group].kind for group in journey.groups_serving(journey.lines_of(point))}
         if point.lane == "front" and (point.channel in SELF_SERVICE_CHANNELS or "machine" in servers):
-            minutes[name] = max(point.service_time.mean_min(*kind) for kind in list_all_kinds(journey))
-    return [name for name in minutes if minutes[name]] if sum(minutes.values()) > free_min else []
+            forms.add(name)
+    steps = np.array([*count_steps(journey).values()])
+    for kind, counts in zip(list_all_kinds(journey), steps.T, strict=True) if forms else ():
+        minutes = [point.service_time.mean_min(*kind) * (name in forms) for name, point in points.items()]
+        onward = compute_fundamental_matrix(journey, *kind)[: len(points)] * np.tile(minutes, 2)
+        for name, count, ahead in zip(points, counts, onward, strict=True):
+            if name in forms and count > 1e-9 and ahead.sum() > free_min:
+                long.update(compress([*points] * 2, ahead > 1e-9))
+    return [name for name in points if name in long]
 
 
 def _list_scoring(journey: Journey, name: str, unused: Collection[str]) -> Iterator[str]:
     point = journey.touchpoints[name]
     for key, phrases in _SCORING_PHRASES.items():
-        path = format_loc(journey.document.spell(("touchpoints", name, key)))
-        if (phrase := phrases.get(getattr(point, key))) and not any(each.endswith(path) for each in unused):
+        phrase = phrases.get(getattr(point, key))
+        if phrase and is_used(journey, ("touchpoints", name, key), unused):
             yield _(phrase)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 
 import numpy as np
@@ -18,6 +18,7 @@ from journeysim.cli.texts.phrases import (
     format_range,
     format_timetable,
     group_alike,
+    join_alternatives,
     join_clauses,
     list_alternatives,
     list_briefly,
@@ -48,6 +49,9 @@ _AREA_PHRASES = {
     "capacity": gettext_noop("room for {n}"),
     "seats": gettext_noop("seats for {n}"),
 }
+_SEGMENT_PHRASES = {
+    "head_start": gettext_noop("a head start, as if they had joined each queue {time} earlier")
+}
 _DELAY_PHRASES = {
     "patience": gettext_noop("customers withdraw after {time}"),
     "acceptable_wait": gettext_noop("an acceptable wait of {time}"),
@@ -55,13 +59,17 @@ _DELAY_PHRASES = {
 
 
 def describe_queues(journey: Journey) -> Iterator[Line]:
-    """Yield the queues that have rules or serve several steps, and the waiting areas."""
+    """Yield the queues that have rules or serve several steps, head starts, and the waiting areas."""
     by_queue = {}
     for name, queue in journey.queues.items():
         steps = [step for step, point in journey.touchpoints.items() if name in journey.lines_of(point)]
         shared = [_("shared by {names}").format(names=list_briefly(steps))] if len(steps) > 1 else []
         by_queue[name] = [*shared, *_list_queue_rules(journey, queue)]
     yield from group_alike(by_queue)
+    segments = journey.segments.items()
+    yield from group_alike(
+        {name: describe_settings(journey, each, _SEGMENT_PHRASES) for name, each in segments}
+    )
     areas = journey.waiting_areas.items()
     yield from group_alike({name: describe_settings(journey, area, _AREA_PHRASES) for name, area in areas})
 
@@ -95,11 +103,14 @@ def _format_last_ticket(last: int | LastTicket) -> str:
 
 
 def _describe_balking(balk: Balk) -> Iterator[str]:
-    share = f"{100 * balk.probability:g}%"
+    reasons = []
     if balk.at_length is not None:
-        yield _("{share} refuse to queue once {n} are waiting").format(share=share, n=balk.at_length)
+        reasons.append(_("{n} are already waiting").format(n=balk.at_length))
     if balk.expected_wait:
-        yield _("{share} refuse to queue if they expect an unacceptable wait").format(share=share)
+        reasons.append(_("they expect an unacceptable wait"))
+    if reasons:
+        text = _("{share} refuse to queue if {reasons}")
+        yield text.format(share=f"{100 * balk.probability:g}%", reasons=join_alternatives(reasons))
 
 
 def describe_patience(journey: Journey) -> Iterator[Line]:
@@ -115,9 +126,10 @@ def _describe_delays(journey: Journey, name: str, kinds: Kinds) -> Iterator[Line
     for rule in journey.touchpoints[name].rules:
         clauses = [*describe_settings(journey, rule, _DELAY_PHRASES, kinds)]
         if enquiries := rule.status_enquiries:
-            rates = _(", then ").join(f"{rate:g}" for rate in enquiries.per_week)
-            text = _("status enquiries at {step}, per customer and week: {rates}")
-            clauses.append(text.format(step=translate_name(enquiries.to), rates=rates))
+            text = _("each customer asks about progress at {step} {rates}")
+            clauses.append(
+                text.format(step=translate_name(enquiries.to), rates=_format_rates(enquiries.per_week))
+            )
         if clauses:
             targets = [to for to, _share in rule.targets if to != LEAVE]
             title = _("the wait between {step} and {steps}")
@@ -127,6 +139,13 @@ def _describe_delays(journey: Journey, name: str, kinds: Kinds) -> Iterator[Line
                 title = _("the wait after {step}, through {steps} to the next contact")
             title = title.format(step=translate_name(name), steps=list_alternatives(targets))
             yield Line(join_clauses(title, clauses))
+
+
+def _format_rates(per_week: Sequence[float]) -> str:
+    *first, last = (f"{rate:g}" for rate in per_week)
+    weeks = [_("{n} times in week {week}").format(n=n, week=week) for week, n in enumerate(first, 1)]
+    lasting = _("then {n} times a week") if first else _("{n} times a week")
+    return _(", ").join([*weeks, lasting.format(n=last)])
 
 
 def _describe_queue_patience(journey: Journey, kinds_by_step: Mapping[str, Kinds]) -> Iterator[Line]:

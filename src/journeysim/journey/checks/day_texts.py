@@ -103,6 +103,16 @@ DAY_TERM_DESCRIPTIONS = {
     "after holiday": gettext_noop("the working day after a public holiday"),
     "working weekend": gettext_noop("weekend days worked in exchange for a public holiday"),
 }
+_WEEKDAY = f"(?P<day>{'|'.join(WEEKDAYS)})"
+_DAY_FORMS = {
+    "(?P<day>.+) or before": gettext_noop("{day} or the working day before"),
+    "(?P<day>.+) or after": gettext_noop("{day} or the working day after"),
+    "before (?P<day>.+)": gettext_noop("before {day}"),
+    "after (?P<day>.+)": gettext_noop("after {day}"),
+    f"last {_WEEKDAY}": gettext_noop("the last {day} of the month"),
+    rf"(?P<n>\d)(?:st|nd|rd|th) {_WEEKDAY}": gettext_noop("{day} number {n} of the month"),
+    r"(?P<n>\d+)(?:st|nd|rd|th)": gettext_noop("day {n} of the month"),
+}
 
 
 def describe_day_term(term: str) -> str:
@@ -133,19 +143,20 @@ def format_days_heading(key: str) -> str:
     terms = key.split(", ")
     if get_language() == "en" and not all(map(is_weekday_term, terms)):
         return key
-    names = {day: _(name) for day, name in _WEEKDAY_HEADINGS.items()}
+    return _(", ").join(map(_format_day_term, terms))
 
-    def format_term(term: str) -> str:
-        if term in DAY_TERM_DESCRIPTIONS:
-            return _(DAY_TERM_DESCRIPTIONS[term])
-        if match := _DAY_OF_MONTH.fullmatch(term):
-            return _("day {n} of the month").format(n=match[1])
-        if not is_weekday_term(term):
-            return term
-        first, dash, last = term.partition("-")
-        return _("{first} to {last}").format(first=names[first], last=names[last]) if dash else names[first]
 
-    return _(", ").join(map(format_term, terms))
+def _format_day_term(term: str) -> str:
+    if term in DAY_TERM_DESCRIPTIONS:
+        return _(DAY_TERM_DESCRIPTIONS[term])
+    if is_weekday_term(term):
+        first, *last = (_(_WEEKDAY_HEADINGS[day]) for day in term.split("-"))
+        return _("{first} to {last}").format(first=first, last=last[0]) if last else first
+    for pattern, template in _DAY_FORMS.items():
+        if match := re.fullmatch(pattern, term):
+            parts = {name: _format_day_term(part) for name, part in match.groupdict().items()}
+            return _(template).format(**parts)
+    return term
 
 
 def format_date_range(first: date, last: date) -> str:

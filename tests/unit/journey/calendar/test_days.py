@@ -475,7 +475,7 @@ def test_headings_translate_days_of_month_but_not_custom_names():
     with use_language("zh"):
         assert format_day_key("payday") == "payday"
         assert format_days_heading("周末") == "周末"
-        assert format_day_key("15th or before, mon-fri") == "每月 15 日、周一至周五"
+        assert format_day_key("15th or before, mon-fri") == "每月 15 日（非工作日则提前）、周一至周五"
 
 
 def test_overflow_helper_covers_queue_during_absence() -> None:

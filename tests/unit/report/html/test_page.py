@@ -180,7 +180,7 @@ def test_option_names_are_escaped(reports: Reports) -> None:
     rows = tables(parsed(page))["Options and their changes"]
     assert [row[0] for row in rows[1:]] == ["Today (baseline)", HOSTILE, CHINESE, LONG]
     assert rows[2][1:] == ["<i>One</i> more", "number of tellers: 3 → 4"]
-    assert rows[3][2].split() == ["staff.tellers.count:", "3", "→", "5", "costs", "1,000", "a", "year"]
+    assert " ".join(rows[3][2].split()) == "number of tellers: 3 → 5 costs 1,000 a year"
 
 
 @pytest.mark.slow
