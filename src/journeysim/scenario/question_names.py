@@ -10,9 +10,11 @@ from typing import NamedTuple
 
 from journeysim.errors import InputError, suggest_name
 from journeysim.experience.channels import NO_CHANNEL
+from journeysim.journey.calendar.days import parse_day_terms
 from journeysim.journey.checks.day_texts import DAY_TERM_DESCRIPTIONS, format_days_heading
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.language import LANGUAGES, _, gettext_noop, lazy_format, translate_name, use_language
+from journeysim.scenario.measures import DAY_DIMENSIONS
 from journeysim.scenario.scenario import Scenario, list_journeys
 from journeysim.utils.units import WEEKDAYS
 
@@ -91,7 +93,8 @@ def iter_map_places(scenario: Scenario) -> Iterator[Place]:
             "step": journey.touchpoints,
             "need": journey.needs,
             "outcome": [*journey.outcomes, *BUILT_IN_OUTCOMES],
-            "": [*journey.staff, *journey.day_types],
+            "": journey.staff,
+            "day": journey.day_types,
         }
         yield from (Place(name, kind) for kind, names in sections.items() for name in names)
     for market in filter(None, (option.market for option in scenario.options)):
@@ -115,7 +118,8 @@ def find_place(words: str, scenario: Scenario) -> Place:
     for joint, separator in _JOINTS.items():
         pieces = [simplify(each.rpartition(":")[2]) for each in re.split(joint, words.removesuffix("之间"))]
         if pieces[1:] and all(each in index for each in pieces):
-            return Place(separator.join(index[each].name for each in pieces))
+            are_days = all(index[each].kind in DAY_DIMENSIONS for each in pieces)
+            return Place(separator.join(index[each].name for each in pieces), "day" if are_days else "")
     if time := _find_time(words):
         return time
     hint = suggest_name(simple, [place.name for place in places])
@@ -129,13 +133,16 @@ def _find_time(words: str) -> Place | None:
     if month := re.fullmatch(r"(?:month|第) ?(\d+) ?个?月?", simplify(words)):
         return Place(f"month {int(month[1])}", "month")
     dates = re.findall(_DATE, words)
-    return Place("..".join(dates)) if re.fullmatch(_DATES, words) else None
+    return Place("..".join(dates), "day") if re.fullmatch(_DATES, words) else None
 
 
 def _index_places(scenario: Scenario, places: list[Place]) -> dict[str, Place]:
     """Return the places by their spellings. Those of the map outrank days and built-in names."""
-    built_in = index_names(scenario, PART_NAMES, _) | index_names(scenario, _DAYS, format_days_heading)
-    index = {words: Place(name) for words, name in built_in.items()}
+    index = {words: Place(name) for words, name in index_names(scenario, PART_NAMES, _).items()}
+    journey = scenario.baseline_option.journey
+    own_days = (term for key in journey.day_keys for term in parse_day_terms(key, journey.day_types))
+    days = index_names(scenario, (*own_days, *_DAYS), format_days_heading)
+    index |= {words: Place(name, "day") for words, name in days.items()}
     outcomes = index_names(scenario, [*OUTCOME_NAMES], lambda name: _(OUTCOME_NAMES[name]))
     index |= {words: Place(name, "outcome") for words, name in outcomes.items()}
     for day, english, chinese in zip(WEEKDAYS, _DAY_NAMES, "一二三四五六日", strict=True):

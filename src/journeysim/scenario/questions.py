@@ -104,7 +104,7 @@ _LABEL_FORMS = {
     r"^days to close a case(.*) \(to the last visit\)": r"days_to_resolution_mean\1",
     r"截至最后一次到访的办结天数": "days_to_resolution_mean",
     r"^work(.*), hours a year$": r"staff hours\1",
-    r"^每年(?=“|关于)": "",
+    r"^每年 ?(?=“|关于|.+的)": "",
     r"^关于(“.*”)": r"\1的",
     r"^(第 ?\d+ ?个月)(?!的)": r"\1的",
 }

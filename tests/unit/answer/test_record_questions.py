@@ -15,6 +15,7 @@ import journeysim
 from journeysim.answer.records import lookup
 from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.asked import Opening, answer_questions
+from journeysim.answer.short.cells import name_row
 from journeysim.answer.short.replies import find_reply
 from journeysim.answer.short.table import add_replaced_rows
 from journeysim.cli.outputs import choose_picture
@@ -281,3 +282,33 @@ def test_by_day_gives_the_weekdays_if_all_days_are_alike():
 def test_a_month_beyond_the_run_names_the_flag_that_reaches_it(question):
     said = " ".join(str(simulate_town().ask(question)).split())
     assert "The run ends with month 4, so run the scenario with --months 36." in said
+
+
+@cache
+def simulate_peaks():
+    factors = "{15th: 2, mon: 1.2, last fri: 1.5, Market day: 1.3}}\n  day_types: {Market day: 3rd}"
+    peaked = TOWN.replace("12 per hour", f"{{per_hour: 6, day_factor: {factors}")
+    return journeysim.run(parse_scenario(peaked.replace("months: 4", "months: 2")), jobs=1, steps=False)
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("question", ["bad stories by day", "bad stories by weekday", "median wait by day"])
+def test_the_label_of_a_day_asks_for_the_same_figure(question, language):
+    run = simulate_peaks()
+    ranking = rank_rows(run)
+
+    def read_rows(text):
+        rows = find_reply(ranking.card, parse_question(text, run.scenario)).rows
+        return {name_row(ranking, row): row.levels for row in rows}
+
+    with use_language(language):
+        rows = read_rows(question)
+        assert len(rows) == 5
+        for label, levels in rows.items():
+            assert read_rows(label)[label] == pytest.approx(levels, nan_ok=True)
+
+
+def test_a_weekday_that_is_no_type_of_day_has_all_its_dates():
+    run = simulate_peaks()
+    (alone,) = run.table("bad stories on Fridays").filter(option="Today")["value"]
+    assert [alone] == [*run.table("bad stories by weekday").filter(option="Today", group="Fri")["value"]]

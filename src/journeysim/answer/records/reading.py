@@ -13,7 +13,7 @@ from journeysim.answer.records.groups import Bands
 from journeysim.experience.channels import find_channels
 from journeysim.journey.schema.model import PHONE_CHANNELS
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.measures import CASES, DIMENSIONS, MEASURES, PER_100, RecordQuestion
+from journeysim.scenario.measures import CASES, DAY_DIMENSIONS, DIMENSIONS, MEASURES, PER_100, RecordQuestion
 from journeysim.scenario.scenario import list_journeys
 from journeysim.utils.units import MINUTES_PER_DAY
 
@@ -48,6 +48,12 @@ def read_question(card: Scorecard, question: RecordQuestion) -> Reading | None:
         question = question._replace(dimension="days")
     if question.dimension == "day" and not card.baseline.by("day"):  # all days are of one type
         question = question._replace(dimension="weekday")
+    if question.only and question.only[0] in DAY_DIMENSIONS:
+        dimension, name = question.only
+        if name in card.baseline.by("day"):  # a type of day comes first, as in the metrics
+            question = question._replace(only=("day", name))
+        elif dimension == "day":
+            return None
     # Most stories follow a short wait, but only because most waits are short.
     is_rate = measure.allows(PER_100) and question.dimension in ("wait", "queue wait", "days")
     question = question._replace(statistic=question.statistic or (PER_100 if is_rate else measure.statistic))
