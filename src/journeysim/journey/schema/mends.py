@@ -35,10 +35,10 @@ from journeysim.journey.schema.key_hints import (
     means,
 )
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.touchpoints import iter_names
+from journeysim.journey.schema.touchpoints import ROUTE_KEYS, iter_names
 from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, get_nested, with_nested
 from journeysim.journey.yaml.keys import get_model_fields, iter_inner_models, list_paths
-from journeysim.journey.yaml.scalars import normalise_duration
+from journeysim.journey.yaml.scalars import as_calendar_days, normalise_duration
 from journeysim.language import join_messages, join_with_commas, lazy_format
 
 _PLACES: dict[str, Loc] = {
@@ -54,7 +54,7 @@ _CHOICES = {"Distribution": ("exponential", "gamma"), "LatenessDistribution": ()
 _ANY_NAME = "NAME"
 _IN_DAYS = re.compile(r"\d.*(day|week|天|日|周)")
 _YEARLY_COSTS = ("cost_per_year", "annual_cost", "annual_salary", "salary_per_year", "年薪")
-_PAID_WEEKS, _FULL_TIME_HOURS = 52, 40
+_PAID_WEEKS, _FULL_TIME_HOURS, _DAILY_HOURS = 52, 40, 8
 
 
 class Mend(NamedTuple):
@@ -235,12 +235,16 @@ class UnknownKey:
             return ""
         if type(self.value) not in (int, float):
             return KEY_ADVICE["StaffGroup", "salary"]
+        line = _format_entry("cost_per_hour", round(self.value / (_PAID_WEEKS * _FULL_TIME_HOURS), 2))
+        values = self.name, line, _PAID_WEEKS, _FULL_TIME_HOURS
+        if self.siblings.get("kind") == "machine":
+            return lazy_format(
+                "replace {} with {}, which is one machine's yearly cost if the branch is open for {} weeks "
+                "of {} hours",
+                *values,
+            )
         return lazy_format(
-            "replace {} with {}, which is one employee's yearly cost over {} weeks of {} hours",
-            self.name,
-            _format_entry("cost_per_hour", round(self.value / (_PAID_WEEKS * _FULL_TIME_HOURS), 2)),
-            _PAID_WEEKS,
-            _FULL_TIME_HOURS,
+            "replace {} with {}, which is one employee's yearly cost over {} weeks of {} hours", *values
         )
 
     def _explain_capacity(self, count: int) -> Mend:
@@ -413,21 +417,77 @@ def suggest_path(
 
 
 def build_delay_hint(document: Document, step: str, delay: Any) -> str:
-    """Return the hint for a wait between visits that is written in the step that follows it."""
-    hint = lazy_format(
-        "service_time is time at work, and a wait between visits belongs on the route that leads "
-        "here, as in {}",
-        _format_entry("next", {"to": step, "after": delay}),
-    )
+    """Return the hint for a wait between visits that is written in a step, if a route can take it."""
+    if _is_led_to(document, step):
+        hint = lazy_format(
+            "service_time is time at work, and a wait between visits belongs on the route that leads "
+            "here, as in {}",
+            _format_entry("next", {"to": step, "after": delay}),
+        )
+    else:
+        hint = lazy_format("service_time is time at work, such as 10 min")
+        steps = get_entries(document.data, "touchpoints")
+        onward = (name for name in _iter_targets(get_entries(steps, step).get("next")) if name in steps)
+        if (target := next(onward, None)) is None:
+            return hint
+        route = _format_entry("next", {"to": target, "after": delay})
+        hint = lazy_format("{}, and a wait belongs on the route to the next step, as in {}", hint, route)
     if any(each.default == "order" for each in document.implied.values()):
         return lazy_format("{}; every step but the last then needs a next", hint)
     return hint
 
 
+def build_working_days_hint(document: Document, step: str, days: Any) -> str:
+    """Return the hint for a service time in working days, which are hours of work or else a wait."""
+    keys = get_entries(document.data, "touchpoints", step)
+    if keys.get("without_customer") and keys.keys() & {"served_by", "queue"}:
+        return lazy_format(
+            "service_time is time at work, without the wait in the queue; at {} hours a day, write {}",
+            _DAILY_HOURS,
+            _format_entry("service_time", _convert_working_days(days, _DAILY_HOURS, "h")),
+        )
+    if keys.get("without_customer") and not _is_led_to(document, step):
+        return lazy_format(
+            "a step without staff also runs at night and at weekends; at 5 working days a week, write {}",
+            _format_entry("service_time", _convert_working_days(days, 7 / 5, "days")),
+        )
+    return build_delay_hint(document, step, days)
+
+
+def _convert_working_days(value: Any, factor: float, unit: str) -> Any:
+    """Return a duration of any form with its working days in another unit."""
+    if isinstance(value, dict):
+        return {key: _convert_working_days(each, factor, unit) for key, each in value.items()}
+    if isinstance(value, list):
+        return [_convert_working_days(each, factor, unit) for each in value]
+    if days := as_calendar_days(value):
+        return re.sub(r"\d*\.?\d+", lambda n: f"{float(n[0]) * factor:g}", days).replace("days", unit)
+    return value
+
+
+def _is_led_to(document: Document, step: str) -> bool:
+    """Return whether a route leads to a step other than the first, unlike to a parallel one."""
+    steps = get_entries(document.data, "touchpoints")
+    routes = [get_entries(each).get(key) for each in steps.values() for key in ROUTE_KEYS]
+    return step in [*steps][1:] and step in _iter_targets(routes)
+
+
+def _iter_targets(routes: Any) -> Iterator[str]:
+    """Yield where some routes lead, which can have any form and need not be valid."""
+    if isinstance(routes, str):
+        yield routes
+    elif isinstance(routes, dict):
+        yield from _iter_targets(routes.get("to", [*routes]))
+    elif isinstance(routes, list):
+        for each in routes:
+            yield from _iter_targets(each)
+
+
 def build_parallel_hint(steps: Sequence[str]) -> str:
     """Return the hint for a route that lists several steps, which are either all meant or a choice."""
     first, *others = steps
-    shares = {name: f"{100 / len(steps):.10g}%" for name in steps}
+    percent, rest = divmod(100, len(steps))
+    shares = {name: f"{percent + (number < rest)}%" for number, name in enumerate(steps)}
     return lazy_format(
         "for work at the same time, lead only to {first} and give it {parallel}; each of these steps needs "
         "lane: back and without_customer: true, only {first} has a next, and the map needs outcomes; "

@@ -34,8 +34,8 @@ from journeysim.journey.schema.field_types import (
 from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
 from journeysim.journey.schema.mends import (
     UnknownKey,
-    build_delay_hint,
     build_parallel_hint,
+    build_working_days_hint,
     is_valid_for,
     nest_parameters,
 )
@@ -374,7 +374,7 @@ def _build_other_key_hint(document: Document, loc: Loc, value: Any) -> str:
     replace_working_days(value, units)
     if loc[2:3] == ("service_time",) and "working" in units:
         _, written = _find_written(document, loc[:3])
-        return build_delay_hint(document, str(loc[1]), written)
+        return build_working_days_hint(document, str(loc[1]), written)
     return ""
 
 

@@ -223,3 +223,52 @@ def test_list_of_next_steps_becomes_parallel_work_or_a_choice():
         .replace("  touchpoints:", "  outcomes: {done: {kind: success}}\n  touchpoints:")
     )
     assert parse_scenario(followed).baseline_option.journey.touchpoints["value"].in_parallel == ("score",)
+
+
+FILES = """\
+scenario: S
+journey:
+  journey: Loan
+  arrivals: 1 per day
+  outcomes: {done: {kind: success}}
+  touchpoints:
+    form: {channel: app, service_time: 1 min, next: rate}
+    rate: {lane: back, without_customer: true, served_by: clerks, service_time: 2 min,
+           in_parallel: [value], outcome: done}
+    value: {lane: back, without_customer: true, service_time: 3 min}
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "days", "line"),
+    [
+        ("3 min", "5 working days", "service_time: 7 days"),
+        ("3 min", "5-10 working days", "service_time: 7-14 days"),
+        ("2 min", "0.5 working days", "service_time: 4 h"),
+        ("2 min", "{mean: 1 working day, cv: 0.5}", "service_time: {mean: 8 h, cv: 0.5}"),
+    ],
+)
+def test_working_days_on_a_file_become_hours_of_work_or_calendar_days(old, days, line):
+    assert find_only_hint(FILES.replace(old, days)).endswith(f"write {line}")
+    assert not list_problems(FILES.replace(f"service_time: {old}", line))
+
+
+def test_working_days_at_the_first_step_become_a_delay_after_it():
+    line = find_only_hint(TEXT.replace("10 min", "2 working days")).partition("as in ")[2]
+    (rule,) = (
+        parse_scenario(TEXT.replace("next: meet", line)).baseline_option.journey.touchpoints["apply"].next
+    )
+    assert (rule.to, rule.in_working_days) == ("meet", True)
+
+
+def test_yearly_cost_of_machines_is_not_that_of_an_employee():
+    machines = TEXT.replace("{count: 3}", "{count: 3, kind: machine}")
+    hint = find_only_hint(machines.replace("count: 3", "count: 3, cost_per_year: 2080"))
+    assert "cost_per_hour: 1.0, which is one machine's" in hint
+    assert find_only_hint(machines.replace("cost_once: 1", "staff.advisers.cost_per_year: 2080")) == hint
+
+
+def test_choice_of_three_steps_has_whole_percentages():
+    shares = "{apply: 34%, meet: 33%, sign: 33%}"
+    assert find_only_hint(TEXT.replace("next: meet", "next: {to: [apply, meet, sign]}")).endswith(shares)
+    assert not list_problems(TEXT.replace("next: meet", f"next: {{to: {shares}}}"))
