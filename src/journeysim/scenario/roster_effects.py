@@ -13,20 +13,19 @@ from typing import Any
 
 from pydantic import ValidationError
 
+from journeysim.errors import Problem
 from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import format_weekdays_key
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS, find_idle_employees
 from journeysim.journey.patching.edits import Edit
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift
-from journeysim.journey.yaml.document import Document, Loc, get_entries, overlaps_any
-from journeysim.language import join_names, lazy_format
+from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, overlaps_any
+from journeysim.language import join_messages, join_names, lazy_format
 from journeysim.scenario.hint_lines import format_path
 from journeysim.scenario.replacements import Loss, Overreach
-
-_MIN_REPLANNED_SHARE = 0.5
-"""Assumption: shifts that are stated whole are a new roster if they keep this share of the hours."""
 
 
 @dataclass
@@ -70,6 +69,14 @@ def find_roster_effects(edits: Sequence[Edit], journey: Journey, named: Sequence
             yield from _find_lost_hours(loc, patches, weeks, new, journey)
             if not overlaps_any((*loc, "count"), named):
                 yield from _find_kept_hours(loc, patches, weeks)
+
+
+def is_roster_effect(warning: Problem, effects: Sequence[Overreach]) -> bool:
+    """Return whether a map's warning about idle contracts only repeats the side effect of a change."""
+    paths = (loss.path for each in effects for loss in each.losses if loss.effect)
+    return warning.problem == IDLE_CONTRACTS and warning.path in {
+        format_loc((*path[:2], "shifts")) for path in paths if path[2:] == ("people",)
+    }
 
 
 def _get_roster(document: Document, name: str) -> dict[str, Any]:
@@ -142,10 +149,11 @@ def _find_lost_hours(
 ) -> Iterator[Overreach]:
     """Yield each new shift with which employees lose all their hours of a week, but keep their contracts."""
     is_whole = any(each.parts in (["staff"], [*loc], [*loc, "shifts"]) for each in patches)
+    # Shifts that are stated whole are a new roster, in which those without names can have room for everybody.
+    names = find_idle_employees(journey, str(loc[1])) if is_whole else group.people or ()
     for before, after in weeks:
-        idle = [name for name in group.people or () if name in before.names - after.names]
-        is_replanned = is_whole and after.total >= _MIN_REPLANNED_SHARE * before.total
-        if idle and before.follows_contracts and not is_replanned:
+        idle = [name for name in names if name in before.names - after.names]
+        if idle and before.follows_contracts:
             break
     else:
         return
@@ -161,7 +169,9 @@ def _find_lost_hours(
         if shifts := _get_written_shifts(loc, patch, group):
             loss = Loss((*loc, "people"), None, effect, is_removable=False)
             if patch.parts[2:] and (lines := _express_as_extra_staff(loc, shifts, journey)):
-                yield Overreach(patch, [loss], lines, alternative=alternative)
+                has_break = any(each.break_min for each in shifts.values())
+                notes = [lazy_format("a contract has the legal break, and not this shift's")] * has_break
+                yield Overreach(patch, [loss], lines, alternative=join_messages([*notes, alternative]))
             else:
                 yield Overreach(patch, [loss], {}, lambda _: alternative)
 
@@ -184,7 +194,7 @@ def _express_as_extra_staff(loc: Loc, shifts: Mapping[str, Shift], journey: Jour
             contracts = _write_contracts(shift, journey) * shift.size
             for number, contract in enumerate(contracts, 1):
                 lines[*loc, "people", f"{name}_{number}" if contracts[1:] else name] = contract
-        elif shift.hours is None:
+        elif shift.hours is None and not shift.break_min:
             lines |= {(*loc, "count", key): f"+{shift.size}" for key in shift.keys}
         else:
             return {}

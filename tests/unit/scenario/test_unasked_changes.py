@@ -12,6 +12,8 @@ from journeysim.answer.recommendation import describe_verdict
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.errors import InputWarning
 from journeysim.journey.checks.duties import list_daily_work
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS
+from journeysim.journey.load import parse_journey
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.language import use_language
 from journeysim.scenario.revisions import apply_arguments
@@ -270,3 +272,67 @@ def test_shift_for_one_employee_takes_the_others_off_until_they_have_shifts_too(
 )
 def test_intended_change_of_staff_with_contracts_is_silent(typed):
     assert not load_contracts(read(typed)).unasked_changes
+
+
+FULL_TIME = """
+journey: Quay
+arrivals: 3 per hour
+staff: {clerks: {people: {Ida: 37.5, Jon: 37.5}}}
+touchpoints: {desk: {served_by: clerks, service_time: 5 min}}
+"""
+
+
+def list_idle_warnings(shifts, more=""):
+    text = FULL_TIME.replace("37.5}", f"37.5}}, {more}shifts: {{{shifts}}}")
+    return [each for each in parse_journey(text).warnings if each.problem == IDLE_CONTRACTS]
+
+
+def load_full_time(change):
+    return parse_scenario(
+        f"scenario: S\njourney:{indent(FULL_TIME, '  ')}options: {{Today: {{}}, New: {{{change}}}}}"
+    )
+
+
+@pytest.mark.parametrize(
+    ("shifts", "idle"),
+    [
+        ("extra: {people: 1, on: mon-fri}", "Ida, Jon"),
+        ("extra: {people: Ida, on: mon-fri}", "Jon"),
+        ("extra: {people: 1, on: 2027-02-10}", "Ida, Jon"),
+    ],
+)
+def test_shifts_without_a_place_for_everybody_draw_one_warning_in_a_map_or_an_option(shifts, idle):
+    (found,) = load_full_time(f"staff.clerks.shifts: {{{shifts}}}").unasked_changes
+    assert "off the roster" in found.effect
+    assert not [
+        each
+        for each in load_full_time(f"staff.clerks.shifts: {{{shifts}}}").warnings
+        if IDLE_CONTRACTS in each.problem
+    ]
+    (warning,) = list_idle_warnings(shifts)
+    assert warning.found == idle
+    for _ in idle.split(", "):
+        for each in list_idle_warnings(shifts):
+            shifts += f", {each.hint.partition('as in ')[2]}"
+    assert not list_idle_warnings(shifts)
+
+
+@pytest.mark.parametrize(
+    ("shifts", "more"),
+    [
+        ("all: {people: 2, on: mon-fri, hours: 09:00-13:00}", ""),
+        ("all: {people: Ida, on: mon-fri}", "count: 1, "),
+        ("all: {people: Ida, on: 2027-02-08..2027-02-12}", "absent: {2027-02-08..2027-02-12: [Jon]}, "),
+    ],
+)
+def test_shifts_with_a_place_for_everybody_present_are_silent(shifts, more):
+    assert not list_idle_warnings(shifts, more)
+
+
+def test_hint_does_not_drop_a_break_in_silence():
+    shift = "staff.clerks.shifts.extra: {people: 1, on: DAYS, break: 45 min, between: 12:00-14:00}"
+    (weekly,), (once,) = (
+        load_full_time(shift.replace("DAYS", on)).unasked_changes for on in ("mon-fri", "2027-02-10")
+    )
+    assert "a contract has the legal break, and not this shift's" in weekly.hint
+    assert not once.changes
