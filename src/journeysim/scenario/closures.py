@@ -7,7 +7,6 @@ from typing import NamedTuple
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.settings import MarketBranch, Timeline, count_whole_months
 from journeysim.scenario.scenario import Option
-from journeysim.scenario.values_in_effect import get_branch_maps
 from journeysim.utils.identity_key import cache_by_identity
 
 
@@ -16,15 +15,6 @@ class Closure(NamedTuple):
 
     branch: MarketBranch  # as in the baseline
     receiver: MarketBranch  # the branch that takes its customers, as in the option
-
-
-def list_closed_branches(option: Option, entry: str = "") -> list[str]:
-    """Return the branches, or those of one entry, to which neither walk-ins nor appointments come."""
-    return [
-        name or journey.name
-        for name, journey in get_branch_maps(option, entry).items()
-        if journey.arrivals.volume_factor == 0 and journey.arrivals.appointments is None
-    ]
 
 
 @cache_by_identity(maxsize=256)

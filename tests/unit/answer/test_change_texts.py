@@ -48,6 +48,12 @@ def read_cards(scenario):
     [
         (HELP, {}, 'aides also serve the queue "desk"', "也接待在“desk”排队的客户"),
         ({}, HELP, 'aides no longer serve the queue "desk"', "不再接待在“desk”排队的客户"),
+        (
+            {"staff.aides.serves": ["desk", "sign"]},
+            {},
+            'queues served by aides changed from "sign" to "desk, sign"',
+            "改为“desk、sign”",
+        ),
         ({"staff.clerks.count": 4}, {}, "clerks raised from 3 to 4", "由 3 增至 4"),
         (
             {"touchpoints.desk.service_time": "-50%"},
@@ -58,8 +64,8 @@ def read_cards(scenario):
         (
             {"touchpoints.desk.next": {"sign": "50%", "leave": "50%"}},
             {},
-            'routes after desk changed from "sign 30%, the end 70%" to "sign 50%, the end 50%"',
-            "改为“sign 50%",
+            "route from desk to sign changed from 30% to 50%",
+            "由 30% 改为 50%",
         ),
         ({"queues.desk.capacity": 9}, {}, "desk capacity set to 9", "设为 9"),
     ],
@@ -97,17 +103,47 @@ def test_closure_reads_as_a_closure(factor):
 
 def test_branch_that_keeps_its_appointments_is_not_closed():
     scenario = load({"arrivals.volume_factor": 0}, set={"arrivals.appointments": {"per_day": 4}})
-    assert read_check(scenario) == "B: factor on arrivals changed from 1 to 0"
+    assert read_check(scenario) == "B: Office closed, except for appointments"
+
+
+NORTH_CLOSED = {"branches.North.arrivals.volume_factor": 0}
+
+
+@pytest.mark.parametrize(
+    ("changes", "keys", "said"),
+    [
+        ({"arrivals.volume_factor": "+20%"}, {"set": NORTH_CLOSED}, "factor on arrivals (South) changed"),
+        (
+            {"arrivals.volume_factor": 1.2, **NORTH_CLOSED},
+            {},
+            "(South) changed from 1 to 1.2; North closed; the",
+        ),
+        ({}, {"today": NORTH_CLOSED}, "B: North open"),
+    ],
+)
+def test_closure_is_said_once_and_only_of_the_option_that_makes_it(changes, keys, said):
+    text = read_check(load(changes, market=MARKET, **keys))
+    assert said in text
+    assert text.count("closed") == said.count("closed")
+
+
+def test_card_shows_only_the_changes_of_the_drawn_branch():
+    times = {
+        f"branches.{name}.touchpoints.desk.service_time": f"{n} min"
+        for name, n in (("North", 4), ("South", 8))
+    }
+    assert read_cards(load(times, market=MARKET)) == {"service time at desk (North): 6 min → 4 min"}
+
+
+def test_same_step_at_unequal_branches_is_said_once():
+    scenario = load({"staff.clerks.count": "+1"}, market=MARKET, set={"branches.North.staff.clerks.count": 5})
+    assert summarise_changes(scenario, scenario.options[1]) == "Number of clerks up by 1."
+    assert "(North): 5 → 6" in read_check(scenario)
 
 
 @pytest.mark.parametrize(
     ("changes", "sentence", "checked"),
     [
-        (
-            {"staff.aides.serves": ["desk", "sign"]},
-            'Aides also serve the queue "desk".',
-            "queues served by aides: sign → desk, sign",
-        ),
         (
             {"touchpoints.desk.service_time": {"constant": "5 min"}},
             "Service time at desk shortened from 6 min to 5 min on average.",
@@ -115,7 +151,7 @@ def test_branch_that_keeps_its_appointments_is_not_closed():
         ),
         (
             {"staff.clerks.count": {"09:00": 2, "12:00": 4, "14:00": 3}},
-            "Number of clerks changed.",
+            "Number of clerks changed from 3 to 2–4.",
             "number of clerks: 3 → {09:00: 2, 12:00: 4, 14:00: 3}",
         ),
     ],

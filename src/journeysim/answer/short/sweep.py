@@ -17,7 +17,7 @@ from journeysim.answer.short.clauses import finish_sentence, format_with_unit, i
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.verdict import write_consequence
 from journeysim.answer.wording.figures import format_need
-from journeysim.answer.wording.settings import describe_setting, name_setting
+from journeysim.answer.wording.settings import format_value_in_effect, has_words, name_setting
 from journeysim.errors import format_inline_value
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.yaml.scalars import is_duration, parse_duration
@@ -33,7 +33,7 @@ from journeysim.scenario.sweeps import (
     list_sweep_points,
     list_swept_paths,
 )
-from journeysim.scenario.typed_changes import is_relative
+from journeysim.scenario.typed_changes import find_adjustment, is_relative
 from journeysim.scenario.values_in_effect import to_typed_value
 
 AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
@@ -162,9 +162,8 @@ def format_value(path: str, value: Any) -> str:
     """Return a value in the answer's words, if it has any."""
     if is_duration(value):  # a command line has "5min"
         value = re.sub(r"(?<=\d)(?=[a-z])", " ", value)
-    opening = _("{key} set to {value}").format(key=name_setting(path), value="")
-    text = describe_setting(path, value) if isinstance(value, str | float) else ""
-    return text.removeprefix(opening).strip() if text.startswith(opening) else _to_text(value)
+    is_plain = isinstance(value, str | float) and has_words(path) and not find_adjustment(path, value)
+    return format_value_in_effect(path, value) if is_plain else _to_text(value)
 
 
 def name_key(path: str) -> str:

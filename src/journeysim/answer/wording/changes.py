@@ -27,10 +27,16 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, capitalise, gettext_noop, translate_name, translate_plural
-from journeysim.scenario.closures import list_closed_branches, list_closures
+from journeysim.scenario.closures import list_closures
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.typed_changes import find_adjustment
-from journeysim.scenario.values_in_effect import ChangedSetting, ValueChange, split_changes, to_typed_value
+from journeysim.scenario.values_in_effect import (
+    ChangedSetting,
+    ValueChange,
+    get_branch_maps,
+    split_changes,
+    to_typed_value,
+)
 
 CHANGE_PHRASES = {
     "more_staff": gettext_noop("{group} raised from {today} to {value}"),
@@ -70,7 +76,7 @@ def describe_changes(scenario: Scenario, option: Option) -> list[ChangeText]:
 
 def label_changes(before: Option | None, after: Option, changes: Iterable[tuple[str, Any]]) -> list[str]:
     """Return a label for each path and its typed value, which is None for a removal."""
-    return [word_change(to_finding(each)).label for each in split_changes(before, after, changes)]
+    return [word_change(to_finding(each)).label for each in split_changes(before, after, [*changes])]
 
 
 def summarise_changes(scenario: Scenario, option: Option, most: int = _MAX_CHANGES) -> str:
@@ -138,10 +144,6 @@ def _word_setting(setting: ChangedSetting) -> ChangeText:
     path, typed, to = setting.path, setting.typed, setting.route_target
     if typed is None:
         return ChangeText("", state_change("removal", key=path, to=to))
-    branch, keys = split_branch(path)
-    if keys == ["arrivals", "volume_factor"] and (closed := list_closed_branches(setting.after, *branch)):
-        closure = _("{branches} closed").format(branches=format_name_preview(closed))
-        return ChangeText(closure, closure)
     adjustment, values = find_adjustment(path, typed), _fit(setting.values)
     if path.endswith(".per_hour") and adjustment and not 0 < len(values) <= _MAX_VALUES:
         values = _fit(replace(setting, path=path.replace(".per_hour", ".per_day")).values) or values
@@ -150,26 +152,20 @@ def _word_setting(setting: ChangedSetting) -> ChangeText:
         is_vague = isinstance(typed, dict | list) and not setting.is_new and len(text) <= _MAX_VALUE_LENGTH
         return ChangeText("", _("{}: {}").format(name_setting(path, to), text), is_vague)
     amount = adjustment.text[0] + format_value_in_effect(path, adjustment.text[1:]) if adjustment else ""
-    sentences, labels, needs_label = zip(*(_word_value(each, to, amount) for each in values), strict=True)
-    sentence = _("; ").join(_abridge(sentences)) if all(sentences) else ""
-    return ChangeText(sentence, _("; ").join(_abridge(labels)), any(needs_label))
+    sentences, labels, needs_label = zip(
+        *(_word_value(each, setting, amount) for each in values), strict=True
+    )
+    is_one_step = bool(adjustment) and len(values) > 1  # "up by 1" is shorter than each branch's numbers
+    sentence = _("; ").join(_abridge(sentences)) if all(sentences) and not is_one_step else ""
+    return ChangeText(sentence, _("; ").join(_abridge(labels)), is_one_step or any(needs_label))
 
 
-def _word_value(change: ValueChange, to: str, amount: str) -> ChangeText:
+def _word_value(change: ValueChange, setting: ChangedSetting, amount: str) -> ChangeText:
     """Return both forms of a value's change, without a sentence unless the values have words and differ."""
-    (branch, keys), old, new = split_branch(change.path), change.old, change.new
+    to, old, new = setting.route_target, change.old, change.new
+    if said := _name_event(change, setting.after):
+        return ChangeText(said, said)
     label = _label_value(change, to, amount)
-    match keys:
-        case ["staff", group, "serves"] if old and ({*old} < {*new} or {*new} < {*old}):
-            sentence = _describe_queues(
-                add_branches(name_members(group), change.branches or branch), old, new
-            )
-            is_reordered = new != [each for each in dict.fromkeys((*old, *new)) if each in new]
-            return ChangeText(sentence, label if is_reordered else sentence, is_reordered)
-        case ["touchpoints", step, "same_server"] if bool(old) != bool(new):
-            template = _("{step} continues the conversation") if new else _("customers queue again at {step}")
-            sentence = add_branches(template.format(step=format_need(step)), change.branches or branch)
-            return ChangeText(sentence, sentence)
     values = change.means or (old, new)
     today, value = (_format_plain_value(change.path, each) for each in values)
     if value and old != new and (old is None or new == "closed"):
@@ -184,8 +180,36 @@ def _word_value(change: ValueChange, to: str, amount: str) -> ChangeText:
     return ChangeText(
         _("{change} on average").format(change=sentence) if change.means else sentence,
         label,
-        values != (old, new),
+        "{" in label,
     )
+
+
+def _name_event(change: ValueChange, option: Option) -> str:
+    """Return the words for a change that means more than its values, such as a closure, or nothing."""
+    (entry, keys), old, new = split_branch(change.path), change.old, change.new
+    branches = change.branches or entry
+    match keys:
+        case ["staff", group, "serves"] if old and old != new and _keeps_order(old, new):
+            return _describe_queues(add_branches(name_members(group), branches), old, new)
+        case ["touchpoints", step, "same_server"] if bool(old) != bool(new):
+            template = _("{step} continues the conversation") if new else _("customers queue again at {step}")
+            return add_branches(template.format(step=format_need(step)), branches)
+        case ["arrivals", "volume_factor"] if (old == 0) != (new == 0):
+            maps = {
+                name: each for at in branches or [""] for name, each in get_branch_maps(option, at).items()
+            }
+            has_bookings = any(each.arrivals.appointments for each in maps.values())
+            closed = (
+                _("{branches} closed, except for appointments") if has_bookings else _("{branches} closed")
+            )
+            names = format_name_preview([name or each.name for name, each in maps.items()])
+            return (_("{branches} open") if new else closed).format(branches=names)
+    return ""
+
+
+def _keeps_order(old: list[str], new: list[str]) -> bool:
+    """Return whether a list only gains entries at its end, or only loses some."""
+    return new[: len(old)] == old or new == [each for each in old if each in new]
 
 
 def _choose_verb(old: Any, new: Any) -> str:
@@ -194,10 +218,9 @@ def _choose_verb(old: Any, new: Any) -> str:
         old, new = as_calendar_days(old), as_calendar_days(new)
     if not (is_duration(old) and is_duration(new)):
         return _("{key} changed from {today} to {value}")
-    is_shorter = parse_duration(new) < parse_duration(old)
     return (
         _("{key} shortened from {today} to {value}")
-        if is_shorter
+        if parse_duration(new) < parse_duration(old)
         else _("{key} lengthened from {today} to {value}")
     )
 
@@ -221,9 +244,15 @@ def _describe_queues(staff: str, old: list[str], new: list[str]) -> str:
 
 def _format_plain_value(path: str, value: Any) -> str:
     """Return a value as it can stand in a sentence, or nothing if it is missing or needs a mapping."""
+    if path.endswith(".count") and isinstance(value, dict) and all(type(n) is int for n in value.values()):
+        return f"{min(value.values())}–{max(value.values())}"
     if value is None or "{" in (text := format_value_in_effect(path, value)):
         return ""
-    return quote_name(text) if isinstance(value, list | dict) and has_words(path) else text
+    return (
+        quote_name(text)
+        if (isinstance(value, list | dict) or path.endswith(".next")) and has_words(path)
+        else text
+    )
 
 
 def _label_value(change: ValueChange, to: str = "", amount: str = "") -> str:
@@ -241,7 +270,8 @@ def _label_value(change: ValueChange, to: str = "", amount: str = "") -> str:
 
 def _fit(changes: Sequence[ValueChange]) -> list[ValueChange]:
     """Return changes that are short enough to read, if need be entry by entry, or none at all."""
-    parts = [part for change in changes for part in change.split(is_whole=_is_short)]
+    differing = [each for each in changes if each.old != each.new] or changes
+    parts = [part for change in differing for part in change.split_shares() or change.split(_is_short)]
     return parts if all(each.old == each.new or _is_short(each) for each in parts) else []
 
 

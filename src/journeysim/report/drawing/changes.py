@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
@@ -21,6 +22,7 @@ from journeysim.report.drawing.formats import (
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
+from journeysim.scenario.values_in_effect import get_branch_maps
 from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (
@@ -33,6 +35,8 @@ _RESULT_TEXTS = (
     ("score_mean", gettext_noop("score {change}"), format_score),
 )
 """The simulated results that are compared, each with its text and its number format."""
+_CODE = re.compile(r"\{|[a-z]\.\w")
+"""What shows that a text has a mapping or a path instead of words."""
 
 
 def choose_options(
@@ -115,17 +119,18 @@ def _label_changes(name: str, maps: tuple[Journey, Journey], changes: Iterable[F
         for section, key in entries
         if getattr(maps[0], section).get(key) != getattr(maps[1], section).get(key)
     }
-    texts = [word_change(each) for each in changes if _locate(each) in changed]
+    texts = [word_change(each) for each in changes if _locate(each, maps[0]) in changed]
     briefest = [
-        each.sentence if "{" in each.label else min(each.label, each.sentence, key=len) for each in texts
+        min(text.label, text.sentence, key=lambda form: (bool(_CODE.search(form)), len(form)))
+        for text in texts
     ]
     return briefest or [_("other settings")] * bool(changed)
 
 
-def _locate(change: Finding) -> tuple[str, ...]:
-    """Return the section of a map and the name of the entry that a change is about."""
-    return (
-        tuple(split_branch(change.facts["key"])[1][:2])
-        if "key" in change.facts
-        else ("staff", change.facts["group"])
-    )
+def _locate(change: Finding, drawn: Journey) -> tuple[str, ...]:
+    """Return the section and the entry of the drawn map that a change is about, if any."""
+    if "group" in change.facts:
+        return "staff", change.facts["group"]
+    branch, keys = split_branch(change.facts["key"])
+    is_elsewhere = branch and drawn not in get_branch_maps(change.settings[0].after, *branch).values()
+    return () if is_elsewhere else tuple(keys[:2])
