@@ -132,7 +132,7 @@ def test_recommendation_names_the_change_of_a_vague_option():
         ),
         ("{09:00: 3, 12:00: 4, 13:00: 5, 14:00: 3}", "more tellers at certain times", "部分时段增加"),
         ("{09:00: 3, 12:00: 2, 13:00: 1, 14:00: 3}", "fewer tellers at certain times", "部分时段减少"),
-        ("{09:00: 2, 10:00: 3, 12:00: 4, 13:00: 3}", "number of tellers changed", "tellers"),
+        ("{09:00: 2, 10:00: 3, 12:00: 4, 13:00: 3}", "number of tellers changed from 3 to 2–4", "tellers"),
     ],
 )
 def test_a_change_of_staff_for_part_of_the_day_says_when(count, english, chinese):
