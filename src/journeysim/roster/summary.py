@@ -37,6 +37,7 @@ from journeysim.utils.text_tables import DataTable, format_labelled, measure_dis
 from journeysim.utils.units import format_duration, format_time
 
 if TYPE_CHECKING:
+    from journeysim.answer.decision.records import Finding
     from journeysim.roster.roster_problem import RosterPlan, Staffing
     from journeysim.roster.shifts import RosterDayKind
 
@@ -46,7 +47,10 @@ ROSTER_PAGE = "week.html"
 
 def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
     """Return the staffing recommendation in a few sentences (see `format_staffing`)."""
-    findings = (*find_roster_answer(staffing), *find_solver_gap(staffing))
+    return _phrase_answer((*find_roster_answer(staffing), *find_solver_gap(staffing)), staffing, scenario)
+
+
+def _phrase_answer(findings: Sequence[Finding], staffing: Staffing, scenario: Scenario | None) -> str:
     sentences = phrase_findings(findings, Terms.of(staffing.run.scenario))
     answer = join_sentences([*sentences, *_describe_unplanned_targets(staffing)])
     return answer if scenario is None or staffing.by_date else for_a_year(answer, scenario)
@@ -99,7 +103,9 @@ def format_staffing(
 
 def format_confirmed_shifts(staffing: Staffing, scenario: Scenario) -> str:
     """Return the answer on one line, followed by its tables and basis, for a search that is not yet over."""
-    answer = mark_illustration(format_staffing_answer(staffing, scenario))
+    # Whether other shifts would match today's service for less is not known yet.
+    known = [each for each in find_roster_answer(staffing) if each.kind != "dearer_for_target"]
+    answer = mark_illustration(_phrase_answer(known, staffing, scenario))
     parts = [[answer], *_format_tables(staffing), _format_basis(staffing)]
     return "\n\n".join(map("\n".join, parts))
 
