@@ -42,8 +42,8 @@ def offer_chinese_for_command(command: Any, values: Mapping[str, Any]) -> None:
 
 def offer_chinese(files: Iterable[str | Path]) -> None:
     """Print the offer on stderr if a file leads to a map with Chinese names and to no choice of language."""
-    can_print_chinese = guess_language([], "zh") == "zh"
-    if can_print_chinese and detect_system_language() != "zh" and any(map(_needs_offer, files)):
+    is_wanted = detect_system_language() != "zh" and any(map(_needs_offer, files))
+    if is_wanted and guess_language([], "zh") == "zh":  # last, because it reads all translations
         offer = lazy_format("For Chinese, add --lang zh, or write language: zh in the map.")
         print_stderr(render_message("zh", offer))
 
