@@ -146,6 +146,11 @@ class BranchDemand:
             (month for month, visits in self.changed_visits.items() if visits.unserved.any()), default=None
         )
 
+    @cached_property
+    def spares_visits(self) -> bool:
+        """Whether the option changes how often customers visit in any month."""
+        return any(visits.spared.any() for visits in self.changed_visits.values())
+
     def has_closed(self, month: int) -> bool:
         """Return whether the branch is permanently closed in the given month."""
         return self.closing_month is not None and month >= self.closing_month
@@ -235,7 +240,7 @@ def compute_visit_frequency(
     -------
     Shape (months, segments), relative to the baseline and including appointments; 1.0 if it changes nothing.
     """
-    if not any(visits.spared.any() for branch in branches for visits in branch.changed_visits.values()):
+    if not any(branch.spares_visits for branch in branches):
         return 1.0
     by_month = [branch.visits_by_month for branch in branches]
     factors = np.ones((len(months), *next(iter(by_month[0].values())).usual.shape))
