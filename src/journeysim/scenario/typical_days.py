@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from functools import partial
+from functools import cache, partial
 
 import numpy as np
 
@@ -248,7 +248,7 @@ def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, ea
     arrivals = partial(_count_arrivals, journey)
     yield acting.misses_peak(arrivals, peak_tolerance) or acting.misses_excess(arrivals, slight_share)
     for point in points:
-        load = partial(_compute_load, journey, journey.lines_of(point))
+        load = _make_load_lookup(journey, journey.lines_of(point))
         yield acting.misses_mean(load) if is_light else acting.misses_excess(load, slight_share)
         yield earns and acting.misses_zeros(load)
         yield is_tight and acting.misses_mean(load, _INCOME_TOLERANCE)
@@ -256,9 +256,9 @@ def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, ea
             yield whole.misses_mean(load, _BACKLOG_TOLERANCE if is_tight else _TOLERANCE)
 
 
-def _is_lightly_loaded(journey: Journey, queues: Sequence[str], days: _DaySample) -> bool:
+def _is_lightly_loaded(journey: Journey, queues: tuple[str, ...], days: _DaySample) -> bool:
     """Return whether the staff of some queues stay far below their capacity throughout the year."""
-    loads = np.array([_compute_load(journey, queues, day) for day in days.year])
+    loads = np.array([*map(_make_load_lookup(journey, queues), days.year)])
     peak = _estimate_busy_share(journey, queues, days.year[int(loads.argmax())])
     return bool(peak < _LIGHT_PEAK_LOAD and peak * loads.mean() < _LIGHT_MEAN_LOAD * loads.max())
 
@@ -281,6 +281,12 @@ def _estimate_busy_share(journey: Journey, queues: Sequence[str], *days: date) -
 def _count_arrivals(journey: Journey, day: date) -> float:
     plan = plan_day(journey, day)
     return float(plan.cumulative_arrivals[1][-1]) if plan else 0.0
+
+
+@cache_by_identity(maxsize=64, by_value=["queues"])
+def _make_load_lookup(journey: Journey, queues: tuple[str, ...]) -> _DailyAmount:
+    """Return `_compute_load` by date, remembering it for further checks and options."""
+    return cache(partial(_compute_load, journey, queues))
 
 
 def _compute_load(journey: Journey, queues: Sequence[str], day: date) -> float:

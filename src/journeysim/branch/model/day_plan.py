@@ -649,6 +649,8 @@ def compute_expected_arrivals(journey: Journey, day: date, within: IntArray | No
     plan, log = plan_day(journey, day), journey.arrivals.recorded
     if plan is None:
         return 0.0
+    if within is None and log is None:
+        return float(plan.cumulative_arrivals[1][-1])
     ends = np.array([[plan.opens, plan.closes]]) if within is None else within
     if log is None:
         until = np.interp(ends, *plan.cumulative_arrivals)

@@ -26,9 +26,8 @@ from journeysim.cli.texts.phrases import (
     list_briefly,
 )
 from journeysim.experience.parameters import WaitingRules
-from journeysim.journey.checks.enquiries import add_enquiry_steps
+from journeysim.journey.checks.enquiries import compute_steps_with_enquiries
 from journeysim.journey.checks.routes import (
-    compute_case_state_steps,
     compute_fundamental_matrix,
     find_parallel_steps,
 )
@@ -75,7 +74,7 @@ def count_steps(journey: Journey) -> dict[str, FloatArray]:
     days = count_arrivals(journey)
     total = np.zeros((len(journey.touchpoints), len(journey.segments) * len(journey.needs)))
     for start in dict.fromkeys(source.start for day in days for source in day):
-        states = add_enquiry_steps(journey, compute_case_state_steps(journey, start))
+        states = compute_steps_with_enquiries(journey, start)
         cases = sum(n * each.mix.ravel() for day in days for each, n in day.items() if each.start == start)
         total += states.reshape(2, *total.shape).sum(axis=0) * cases / len(days)
     return dict(zip(journey.touchpoints, total, strict=True))

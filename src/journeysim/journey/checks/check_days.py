@@ -581,7 +581,8 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
             hint="they are two names for the same key",
             key=True,
         )
-    peak = max((rate for day in dates for _, rate in journey.per_hour_on(day)), default=0.0)
+    distinct = journey.distinct_open_dates if dates else ()
+    peak = max((rate for day in distinct for _, rate in journey.per_hour_on(day)), default=0.0)
     if peak > MAX_PER_HOUR:
         checker.error(
             ("arrivals",),

@@ -8,22 +8,25 @@ from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.checks.routes import (
     RuleShare,
     build_routing_matrix,
+    compute_case_state_steps,
     iter_service_routes,
 )
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
+from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 _ROUNDS = 50
 """The number of successive steps over which a file or an enquiry is followed."""
 
 
-def add_enquiry_steps(journey: Journey, states: FloatArray) -> FloatArray:
-    """Add the steps of status enquiries to a result of `compute_case_state_steps`.
+@cache_by_identity(maxsize=64, by_value=["start"])
+def compute_steps_with_enquiries(journey: Journey, start: str | None) -> FloatArray:
+    """Return the result of `compute_case_state_steps` plus the steps of status enquiries; do not change it.
 
     Assumption: every wait has its mean length, and files do not queue. A backlog causes more enquiries.
     """
-    points = journey.touchpoints
+    points, states = journey.touchpoints, compute_case_state_steps(journey, start)
     if not any(rule.status_enquiries for point in points.values() for rule in point.rules):
         return states
     names, total = list(points), states.copy()
@@ -61,14 +64,20 @@ def _compute_delay_days(journey: Journey, route: RuleShare, segment: str, need: 
 def _estimate_file_days(journey: Journey, segment: str, need: str) -> dict[str, float]:
     """Return the mean days from each piece of work on a file to the end of the customer's wait."""
     files = {name: point for name, point in journey.touchpoints.items() if point.without_customer}
-    routes = {at: list(iter_service_routes(files[at], segment, need, failed_before=False)) for at in files}
+    own = {
+        name: point.service_time.mean_min(segment, need) / MINUTES_PER_DAY for name, point in files.items()
+    }
+    routes = {
+        name: [
+            (route.share, _compute_delay_days(journey, route, segment, need), route.target)
+            for _key, route in iter_service_routes(point, segment, need, failed_before=False)
+        ]
+        for name, point in files.items()
+    }
     days = dict.fromkeys(files, 0.0)
     for _ in range(_ROUNDS):
         for name, point in files.items():
-            own = point.service_time.mean_min(segment, need) / MINUTES_PER_DAY
-            days[name] = max([own, *(days[other] for other in point.in_parallel)]) + sum(
-                route.share
-                * (_compute_delay_days(journey, route, segment, need) + days.get(route.target, 0.0))
-                for _key, route in routes[name]
+            days[name] = max([own[name], *(days[other] for other in point.in_parallel)]) + sum(
+                share * (delay + days.get(target, 0.0)) for share, delay, target in routes[name]
             )
     return days
