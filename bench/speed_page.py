@@ -64,7 +64,7 @@ backlogs, staff hours and costs by step and by day, gives every option the same 
 intervals, and saves the run for later questions.
 
 A hand-written script also wins on any very small job, because each command first loads its libraries and
-validates the map. `journeysim check`, which simulates nothing, takes {check_s:.1f} CPU seconds.
+validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f} CPU seconds on the mortgage.
 
 ## Typical tasks
 
@@ -128,7 +128,7 @@ def render_speed_page(results: dict[str, Any]) -> str:
         weeks_textbook_s=weeks["textbook_cpu_s"],
         weeks_times=weeks["cpu_s"] / weeks["textbook_cpu_s"],
         weeks_date=weeks["date"],
-        check_s=next(pair["cpu_s"] for pair in paired["pairs"] if pair["what"].startswith("check ")),
+        check_s=weeks["check_cpu_s"],
         tasks=_format_rows(_list_tasks(results)),
         least_sd=f"{round(min(row['pooled_sd'] for row in pooled), -3):,}",
         most_sd=f"{round(max(row['pooled_sd'] for row in pooled), -3):,}",

@@ -45,11 +45,16 @@ def run_weeks_benchmark(folder: Path | None) -> list[str]:
         command = ["-m", "journeysim", "run", str(scenario), *settings]
         script = ["-P", str(ROOT / "bench" / "textbook_mortgage.py"), str(REPLICATIONS)]
         ours, textbook = zip(*((run_python(command), run_python(script)) for _ in range(PAIRS)), strict=True)
-    cpu_s, textbook_cpu_s = (round(median(each.cpu_s for each in runs), 2) for runs in (ours, textbook))
+        checks = [run_python(["-m", "journeysim", "check", str(scenario)]) for _ in range(PAIRS)]
+    cpu_s, textbook_cpu_s, check_cpu_s = (
+        round(median(each.cpu_s for each in runs), 2) for runs in (ours, textbook, checks)
+    )
     print(f"\nThe guide's mortgage: {cpu_s:.1f} CPU seconds, and {textbook_cpu_s:.1f} in textbook SimPy")
     if folder is not None:
-        results = {"replications": REPLICATIONS, "cpu_s": cpu_s, "textbook_cpu_s": textbook_cpu_s}
-        machine.save_results(results, folder / speed_page.WEEKS_RESULTS_FOLDER)
+        results = {"cpu_s": cpu_s, "textbook_cpu_s": textbook_cpu_s, "check_cpu_s": check_cpu_s}
+        machine.save_results(
+            {"replications": REPLICATIONS, **results}, folder / speed_page.WEEKS_RESULTS_FOLDER
+        )
     failures = find_disagreements(read_success_fractions(ours[0].output), json.loads(textbook[0].output))
     for failure in failures:
         print(f"DISAGREE {failure}")
