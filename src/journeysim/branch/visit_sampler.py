@@ -38,7 +38,7 @@ from journeysim.branch.sampling.arrivals import (
 from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, DrawCache
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.journey.checks.channel_hours import choose_usual_map, flag_channel_needs
+from journeysim.journey.expected.channel_hours import choose_usual_map, flag_channel_needs
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import FloatArray, IntArray, to_ticks
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.experience.substance import BRIEF_MIN, REPAIR_MIN, find_real_work, find_rest
-from journeysim.journey.checks.routes import find_all_targets
+from journeysim.journey.expected.routes import find_all_targets
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import Touchpoint, find_reachable_nodes
 from journeysim.utils.units import BoolArray, FloatArray

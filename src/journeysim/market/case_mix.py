@@ -9,7 +9,7 @@ from __future__ import annotations
 import numpy as np
 
 from journeysim.journey.checks.outcomes import flag_valued_needs
-from journeysim.journey.checks.routes import compute_case_steps
+from journeysim.journey.expected.routes import compute_case_steps
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.market.customers.satisfaction import TYPICAL_CASES

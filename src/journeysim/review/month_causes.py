@@ -13,7 +13,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS, ChangePoint
-from journeysim.journey.checks.workload import merge_overlapping_sets
+from journeysim.journey.expected.workload import merge_overlapping_sets
 from journeysim.review.service_pace import estimate_paces
 from journeysim.utils.units import BoolArray, FloatArray
 

@@ -16,7 +16,7 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
 from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_day_key
-from journeysim.journey.checks.queue_rules import list_queue_rules
+from journeysim.journey.expected.workload import list_queue_rules
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import (
     _,

@@ -12,7 +12,7 @@ from journeysim.answer.run_result import Run
 from journeysim.journey.calendar.days import StepFunction, get_step_value, is_weekday_term
 from journeysim.journey.checks.day_texts import format_days_heading
 from journeysim.journey.checks.duties import DailyWork, Duties, Duty, add_closed_workdays, find_typical_duties
-from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
+from journeysim.journey.expected.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
 from journeysim.language import (
     _,
     join_names,

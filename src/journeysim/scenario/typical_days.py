@@ -13,7 +13,7 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day
 from journeysim.journey.checks.open_cases import count_days_to_fill
 from journeysim.journey.checks.outcomes import can_lapse
-from journeysim.journey.checks.workload import compute_work_by_touchpoint, list_arrival_sources
+from journeysim.journey.expected.workload import compute_work_by_touchpoint, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
 from journeysim.scenario.questions import read_questions

@@ -173,17 +173,16 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
             "flag_needs_reaching_outcomes flag_tracked_needs flag_valued_needs has_outcome_values "
             "has_outcomes iter_reachable_rules note_cost_free_delays"
         ),
-        "journey.checks.queue_rules": "list_queue_rules",
         "journey.checks.route_shares": "note_route_shares",
-        "journey.checks.routes": (
+        "journey.expected.routes": (
             "build_routing_matrix compute_case_contacts compute_case_state_steps compute_case_steps "
             "compute_fundamental_matrix compute_visit_steps find_all_targets iter_rule_shares rule_applies"
         ),
-        "journey.checks.server_flows": "compute_newcomer_shares compute_server_flows",
+        "journey.expected.server_flows": "compute_newcomer_shares compute_server_flows",
         "journey.checks.sketch": "describe_defaults list_defaults note_gaps",
         "journey.checks.unnamed_exits": "find_changed_unnamed_exits suggest_outcome_yaml",
-        "journey.checks.workload": (
-            "compute_arrival_mix find_arriving_kinds find_overloads merge_overlapping_sets"
+        "journey.expected.workload": (
+            "compute_arrival_mix find_arriving_kinds find_overloads list_queue_rules merge_overlapping_sets"
         ),
         "journey.data_files": "data_fault_to_problem find_data_file",
         "journey.load": (

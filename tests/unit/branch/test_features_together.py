@@ -14,8 +14,8 @@ from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import simulate_batches
 from journeysim.journey import parse_journey
-from journeysim.journey.checks.attendance import estimate_attendance
-from journeysim.journey.checks.workload import find_overloads
+from journeysim.journey.expected.attendance import estimate_attendance
+from journeysim.journey.expected.workload import find_overloads
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
 from journeysim.running.older_runs import restore_former_rules

@@ -12,7 +12,7 @@ import journeysim
 from journeysim import InputError, load_journey, load_scenario, what_if
 from journeysim.branch.demand.demand_shift import ExpectedVisits
 from journeysim.branch.model.day_plan import compute_expected_arrivals, plan_day
-from journeysim.journey.checks.workload import compute_arrival_mix, find_overloads
+from journeysim.journey.expected.workload import compute_arrival_mix, find_overloads
 from journeysim.market.projection.months_ahead import _differs_on_day
 from journeysim.roster import classify_days
 

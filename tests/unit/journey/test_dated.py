@@ -14,7 +14,7 @@ from tests.support.strategies import Data, to_text
 from journeysim.errors import InputError, Problem
 from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, compute_arrival_mix, load_journey
 from journeysim.journey.checks.day_texts import format_calendar
-from journeysim.journey.checks.workload import find_overloads
+from journeysim.journey.expected.workload import find_overloads
 
 MONDAY = date(2027, 1, 4)
 BOOKED: Data = {"file": "booked.csv", "time": "slot"}

@@ -10,9 +10,9 @@ import yaml
 import journeysim
 from journeysim.cli.texts.step_lines import describe_steps
 from journeysim.errors import InputError
-from journeysim.journey.checks.endings import compute_endings
 from journeysim.journey.checks.outcomes import can_end_between_visits, flag_needs_reaching_outcomes
 from journeysim.journey.checks.route_shares import note_route_shares
+from journeysim.journey.expected.endings import compute_endings
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, SETBACK_KEYS
 
 MAP = """

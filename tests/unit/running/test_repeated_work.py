@@ -10,7 +10,7 @@ import journeysim
 from journeysim.branch.model.day_plan import compute_expected_arrivals, plan_day
 from journeysim.cli import chinese_offer
 from journeysim.journey.calendar.days import Calendar
-from journeysim.journey.checks import enquiries, workload
+from journeysim.journey.expected import enquiries, workload
 from journeysim.journey.schema.model import Journey
 
 BRANCH = {

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from journeysim import InputError, load_scenario
-from journeysim.journey.checks.withdrawals import get_delay
+from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.schema.touchpoints import parse_time_limit
 from journeysim.scenario.resolved import format_saved_scenario
 

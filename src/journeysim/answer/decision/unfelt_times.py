@@ -10,7 +10,7 @@ from typing import NamedTuple
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.journey.checks.routes import find_all_targets
+from journeysim.journey.expected.routes import find_all_targets
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import (

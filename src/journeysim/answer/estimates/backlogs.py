@@ -17,9 +17,9 @@ from journeysim.answer.estimates.comparison import (
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.funnel import format_exit_name
-from journeysim.journey.checks.attendance import estimate_attendance
-from journeysim.journey.checks.closed_dates import mark_closed_dates
-from journeysim.journey.checks.workload import find_overloads as find_planned_overloads
+from journeysim.journey.expected.attendance import estimate_attendance
+from journeysim.journey.expected.closed_dates import mark_closed_dates
+from journeysim.journey.expected.workload import find_overloads as find_planned_overloads
 from journeysim.journey.schema.model import Journey
 from journeysim.scenario.scenario import Option
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
-from journeysim.journey.checks.closed_dates import counts_as_working_day, get_actual_hours
+from journeysim.journey.expected.closed_dates import counts_as_working_day, get_actual_hours
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import IdentityKey, cache_by_identity
 from journeysim.utils.units import BoolArray

@@ -9,8 +9,8 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import compute_expected_arrivals
 from journeysim.branch.model.plan import compile_map
-from journeysim.journey.checks.channel_hours import choose_usual_map, flag_channel_needs, flag_open_minutes
-from journeysim.journey.checks.own_shifts import is_shut_down
+from journeysim.journey.expected.channel_hours import choose_usual_map, flag_channel_needs, flag_open_minutes
+from journeysim.journey.expected.own_shifts import is_shut_down
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import BoolArray, FloatArray, to_ticks
 

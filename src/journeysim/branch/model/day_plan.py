@@ -14,17 +14,17 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.journey.calendar.days import StepFunction, clear_spans, get_step_value, get_value_for_date
-from journeysim.journey.checks.own_shifts import (
-    count_days_to_reopening,
-    count_staff_outside_hours,
-    list_groups_with_own_shifts,
-    sum_over_date,
-)
 from journeysim.journey.checks.paid_time import (
     compute_contract_balance_min,
     list_new_closures,
     sum_closed_weeks_min,
     sum_paid_break_min,
+)
+from journeysim.journey.expected.own_shifts import (
+    count_days_to_reopening,
+    count_staff_outside_hours,
+    list_groups_with_own_shifts,
+    sum_over_date,
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import StaffMemberId

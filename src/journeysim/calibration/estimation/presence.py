@@ -14,7 +14,7 @@ from scipy.ndimage import grey_closing, maximum_filter1d
 from scipy.special import expit
 
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
-from journeysim.journey.checks.workload import merge_overlapping_sets
+from journeysim.journey.expected.workload import merge_overlapping_sets
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import BoolArray, FloatArray, IntArray
 

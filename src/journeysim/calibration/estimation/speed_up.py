@@ -15,7 +15,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate
-from journeysim.journey.checks.workload import merge_overlapping_sets
+from journeysim.journey.expected.workload import merge_overlapping_sets
 from journeysim.utils.units import FloatArray, IntArray
 
 _MAX_TIME_FACTOR, _MIN_TIME_FACTOR = 0.88, 0.1

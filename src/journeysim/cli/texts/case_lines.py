@@ -15,9 +15,9 @@ from journeysim.cli.texts.phrases import (
     list_alternatives,
 )
 from journeysim.cli.texts.step_lines import UNSERVED_ROUTES
-from journeysim.journey.checks.endings import compute_endings
 from journeysim.journey.checks.outcomes import iter_reachable_rules
-from journeysim.journey.checks.routes import (
+from journeysim.journey.expected.endings import compute_endings
+from journeysim.journey.expected.routes import (
     find_all_targets,
     find_parallel_steps,
     iter_rule_shares,

@@ -26,12 +26,12 @@ from journeysim.cli.texts.phrases import (
     list_briefly,
 )
 from journeysim.experience.parameters import WaitingRules
-from journeysim.journey.checks.enquiries import compute_steps_with_enquiries
-from journeysim.journey.checks.routes import (
+from journeysim.journey.expected.enquiries import compute_steps_with_enquiries
+from journeysim.journey.expected.routes import (
     compute_fundamental_matrix,
     find_parallel_steps,
 )
-from journeysim.journey.checks.withdrawals import get_delay
+from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule, RuleCondition, Touchpoint
 from journeysim.language import _, gettext_noop, translate_name, translate_plural

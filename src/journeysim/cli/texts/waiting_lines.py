@@ -24,7 +24,7 @@ from journeysim.cli.texts.phrases import (
     list_briefly,
 )
 from journeysim.cli.texts.step_lines import count_steps, list_kinds
-from journeysim.journey.checks.withdrawals import compute_survival
+from journeysim.journey.expected.withdrawals import compute_survival
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.queue_rules import LastTicket

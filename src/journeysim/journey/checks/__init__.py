@@ -1,1 +1,1 @@
-"""Consistency checks of a loaded map, and the routing, workload and roster calculations behind them."""
+"""The errors and warnings of a loaded map, which ``check`` collects from the other modules."""

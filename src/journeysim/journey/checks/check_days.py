@@ -27,12 +27,12 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.calendar.public_holidays import is_supported_country, is_weekend
 from journeysim.journey.checks.day_texts import WEEKDAY_NAMES, describe_weekdays, format_weekdays_key
 from journeysim.journey.checks.duties import DailyWork, list_daily_work
-from journeysim.journey.checks.own_shifts import find_file_queues
 from journeysim.journey.checks.shifts import (
     warn_of_cut_shifts,
     warn_of_untouched_files,
     warn_of_unused_contracts,
 )
+from journeysim.journey.expected.own_shifts import find_file_queues
 from journeysim.journey.schema.demand import IGNORED_SEGMENT, Appointments, Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem

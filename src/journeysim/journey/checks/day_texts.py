@@ -24,9 +24,9 @@ from journeysim.journey.calendar.public_holidays import (
     has_holiday_data,
     is_weekend_schedule_missing,
 )
-from journeysim.journey.checks.channel_hours import count_out_of_hours_arrivals
-from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
-from journeysim.journey.checks.workload import Overload, list_arrival_sources
+from journeysim.journey.expected.channel_hours import count_out_of_hours_arrivals
+from journeysim.journey.expected.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
+from journeysim.journey.expected.workload import Overload, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.language import (
     _,

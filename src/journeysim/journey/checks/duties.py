@@ -20,7 +20,7 @@ from journeysim.journey.calendar.days import (
 )
 from journeysim.journey.calendar.public_holidays import is_weekend
 from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
-from journeysim.journey.checks.own_shifts import (
+from journeysim.journey.expected.own_shifts import (
     count_days_to_reopening,
     find_workforce,
     list_groups_with_own_shifts,

@@ -14,7 +14,7 @@ from journeysim.journey.calendar.days import (
     intersect_spans,
     sum_overlap_min,
 )
-from journeysim.journey.checks.own_shifts import (
+from journeysim.journey.expected.own_shifts import (
     count_days_to_reopening,
     find_workforce,
     list_groups_with_own_shifts,

@@ -14,31 +14,6 @@ from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY, format_end_time
 
 
-def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) -> tuple[str, ...]:
-    """Return the keys of the optional queue rules that a journey map uses, such as ``callback``.
-
-    Parameters
-    ----------
-    queues : the queues whose rules, and whose staff's rules, are listed. By default, all queues.
-    """
-    names = list(journey.queues if queues is None else queues)
-    lines = [journey.queues[name] for name in names]
-    groups = [journey.staff[name] for name in journey.groups_serving(names)]
-    thresholds = [threshold for group in groups for threshold in map(group.get_threshold, names) if threshold]
-    is_used = {
-        "extra_wait": any(any(line.extra_waits_min) for line in lines),
-        "last_ticket": any(line.last_ticket is not None for line in lines),
-        "tickets_per_day": any(line.tickets_per_day for line in lines),
-        "waiting_areas": any(map(journey.find_waiting_area, names)),
-        "calls": any(line.call_ratio for line in lines),
-        "no_show_time": any(line.no_show_time_min for line in lines),
-        "callback": any(line.callback for line in lines),
-        "from_wait": any(threshold.from_wait_min for threshold in thresholds),
-        "speeds_up": any(group.speeds_up for group in groups),
-    }
-    return tuple(key for key, used in is_used.items() if used)
-
-
 def check_queue_rules(checker: MapChecker) -> None:
     """Validate the optional queue settings of a journey map.
 

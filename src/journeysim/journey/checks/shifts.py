@@ -9,7 +9,7 @@ from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import describe_dates, describe_weekdays, format_weekdays_key
 from journeysim.journey.checks.duties import list_daily_work, list_duties
-from journeysim.journey.checks.own_shifts import (
+from journeysim.journey.expected.own_shifts import (
     find_file_queues,
     is_meant_for_closed_day,
     list_groups_with_own_shifts,

@@ -22,8 +22,8 @@ from journeysim.journey.checks.outcomes import (
     iter_reachable_rules,
     list_named_outcomes,
 )
-from journeysim.journey.checks.routes import RuleShare, compute_fundamental_matrix, iter_rule_shares
-from journeysim.journey.checks.workload import find_arriving_kinds
+from journeysim.journey.expected.routes import RuleShare, compute_fundamental_matrix, iter_rule_shares
+from journeysim.journey.expected.workload import find_arriving_kinds
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, remove_withdrawals

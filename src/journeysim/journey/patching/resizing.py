@@ -12,8 +12,8 @@ import numpy as np
 from pydantic import ValidationError
 
 from journeysim.errors import InputError
-from journeysim.journey.checks.routes import compute_case_steps
-from journeysim.journey.checks.workload import compute_arrival_mix
+from journeysim.journey.expected.routes import compute_case_steps
+from journeysim.journey.expected.workload import compute_arrival_mix
 from journeysim.journey.load import build_journey
 from journeysim.journey.patching.whole_days import keep_whole_days
 from journeysim.journey.schema.distributions import MAX_INLINE_VALUES, Distribution, scale_distribution

@@ -7,7 +7,7 @@ from itertools import takewhile
 from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
-from journeysim.journey.checks.closed_dates import get_closed_dates, mark_closed_dates
+from journeysim.journey.expected.closed_dates import get_closed_dates, mark_closed_dates
 from journeysim.journey.load import require_unedited, validate_leniently, validate_map
 from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches

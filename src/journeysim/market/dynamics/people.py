@@ -10,7 +10,7 @@ import numpy as np
 
 from journeysim.branch.sampling.catchment import Catchment
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, normal_quantile
-from journeysim.journey.checks.endings import compute_endings
+from journeysim.journey.expected.endings import compute_endings
 from journeysim.market.branch_means import compare_mixes
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import NOT_GIVEN, find_node_attributes

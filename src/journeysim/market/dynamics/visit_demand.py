@@ -18,7 +18,7 @@ from journeysim.branch.demand.demand_shift import (
     shift_visits_to_open_days,
 )
 from journeysim.branch.demand.unstaffed import has_unstaffed_touchpoints
-from journeysim.journey.checks.own_shifts import count_days_to_reopening
+from journeysim.journey.expected.own_shifts import count_days_to_reopening
 from journeysim.journey.schema.model import Journey
 from journeysim.market.settings import MarketBranch, TimelineMonth
 from journeysim.utils.identity_key import IdentityKey

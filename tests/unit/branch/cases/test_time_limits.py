@@ -9,7 +9,7 @@ from tests.support.claims import DONE, claims, contact, work
 
 import journeysim
 from journeysim.errors import InputError
-from journeysim.journey.checks.withdrawals import compute_retained_share
+from journeysim.journey.expected.withdrawals import compute_retained_share
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 SLOW = {"work": work({"constant": "9 days"})}

@@ -16,7 +16,7 @@ from journeysim.journey import (
     compute_visit_steps,
     parse_journey,
 )
-from journeysim.journey.checks.workload import compute_work_by_touchpoint
+from journeysim.journey.expected.workload import compute_work_by_touchpoint
 
 
 def point(queue: str | None = "line", *rules: Data, minutes: float = 10, **also: Any) -> Data:

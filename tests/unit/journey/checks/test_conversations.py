@@ -28,7 +28,7 @@ from journeysim.journey import (
     note_split_conversations,
     number_conversations,
 )
-from journeysim.journey.checks.workload import compute_work_by_touchpoint
+from journeysim.journey.expected.workload import compute_work_by_touchpoint
 from journeysim.roster.targets import parse_target, resolve_targets
 from journeysim.search.perturbations import list_improvements
 

@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 import journeysim
-from journeysim.journey.checks.endings import compute_endings
+from journeysim.journey.expected.endings import compute_endings
 
 MAP = """
 journey: Card

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 import journeysim
-from journeysim.journey.checks.workload import compute_arrival_mix, find_overloads
+from journeysim.journey.expected.workload import compute_arrival_mix, find_overloads
 from journeysim.report.html.notebook import _format_opening_hours
 
 

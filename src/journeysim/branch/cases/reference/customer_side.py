@@ -32,7 +32,7 @@ from journeysim.branch.model.funnel import DEADLINE_ORIGIN
 from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
-from journeysim.journey.checks.channel_hours import get_channel_hours
+from journeysim.journey.expected.channel_hours import get_channel_hours
 from journeysim.journey.schema.touchpoints import Deadline
 from journeysim.utils.units import to_ticks
 

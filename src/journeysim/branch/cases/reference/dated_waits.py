@@ -23,7 +23,7 @@ from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
 from journeysim.branch.sampling.draws import Draws
-from journeysim.journey.checks.closed_dates import get_actual_hours
+from journeysim.journey.expected.closed_dates import get_actual_hours
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import MINUTES_PER_DAY, BoolArray
 

@@ -11,8 +11,10 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.journey.checks.conversations import find_customer_groups
-from journeysim.journey.checks.routes import compute_case_steps, compute_destination_shares
+from journeysim.journey.expected.routes import (
+    compute_case_steps,
+    compute_destination_shares,
+)
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import FloatArray
 
@@ -95,3 +97,11 @@ def compute_newcomer_shares(journey: Journey, mix: FloatArray) -> dict[tuple[str
         counts = zip(groups, newcomers, steps.sum(axis=1), strict=True)
         shares |= {(name, group): min(float(new / total), 1.0) for name, new, total in counts if total}
     return shares
+
+
+def find_customer_groups(journey: Journey) -> dict[str, set[str]]:
+    """Return the staff groups that serve customers, rather than files, at each touchpoint."""
+    return {
+        name: set() if point.without_customer else {*journey.groups_serving(journey.lines_of(point))}
+        for name, point in journey.touchpoints.items()
+    }

@@ -20,7 +20,7 @@ from journeysim.journey import (
     find_overloads,
     parse_journey,
 )
-from journeysim.journey.checks.workload import compute_work_by_touchpoint
+from journeysim.journey.expected.workload import compute_work_by_touchpoint
 
 
 def small_map(touchpoints: Data, queues: Data | None = None, **more: Any) -> Data:

@@ -14,7 +14,7 @@ from journeysim.journey.calendar.days import (
     get_step_value,
     parse_day_terms,
 )
-from journeysim.journey.checks.closed_dates import get_actual_hours
+from journeysim.journey.expected.closed_dates import get_actual_hours
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, StaffGroup, StaffMemberId
 from journeysim.journey.schema.shift_work import Shift

@@ -12,22 +12,21 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_step_value
-from journeysim.journey.checks.attendance import estimate_attendance
-from journeysim.journey.checks.channel_hours import count_out_of_hours_arrivals
-from journeysim.journey.checks.enquiries import compute_steps_with_enquiries
-from journeysim.journey.checks.own_shifts import (
+from journeysim.journey.expected.attendance import estimate_attendance
+from journeysim.journey.expected.channel_hours import count_out_of_hours_arrivals
+from journeysim.journey.expected.enquiries import compute_steps_with_enquiries
+from journeysim.journey.expected.own_shifts import (
     MAX_CLOSED_DAYS,
     count_staff_outside_hours,
     find_file_queues,
     list_groups_with_own_shifts,
     sum_over_date,
 )
-from journeysim.journey.checks.queue_rules import list_queue_rules
-from journeysim.journey.checks.routes import (
+from journeysim.journey.expected.routes import (
     compute_case_steps,
     compute_destination_shares,
 )
-from journeysim.journey.checks.server_flows import compute_server_flows
+from journeysim.journey.expected.server_flows import compute_server_flows
 from journeysim.journey.schema.demand import BookedArrivals, ListedArrivals, Population
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
@@ -661,3 +660,28 @@ def _select_roster_dates(journey: Journey, roster: RosterFile, day: date) -> lis
     if recorded is not None:
         return list(journey.hours_of(recorded.dates))
     return (roster.table.dates_like(day) if roster.table is not None else []) or [day]
+
+
+def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) -> tuple[str, ...]:
+    """Return the keys of the optional queue rules that a journey map uses, such as ``callback``.
+
+    Parameters
+    ----------
+    queues : the queues whose rules, and whose staff's rules, are listed. By default, all queues.
+    """
+    names = list(journey.queues if queues is None else queues)
+    lines = [journey.queues[name] for name in names]
+    groups = [journey.staff[name] for name in journey.groups_serving(names)]
+    thresholds = [threshold for group in groups for threshold in map(group.get_threshold, names) if threshold]
+    is_used = {
+        "extra_wait": any(any(line.extra_waits_min) for line in lines),
+        "last_ticket": any(line.last_ticket is not None for line in lines),
+        "tickets_per_day": any(line.tickets_per_day for line in lines),
+        "waiting_areas": any(map(journey.find_waiting_area, names)),
+        "calls": any(line.call_ratio for line in lines),
+        "no_show_time": any(line.no_show_time_min for line in lines),
+        "callback": any(line.callback for line in lines),
+        "from_wait": any(threshold.from_wait_min for threshold in thresholds),
+        "speeds_up": any(group.speeds_up for group in groups),
+    }
+    return tuple(key for key, used in is_used.items() if used)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
-from journeysim.journey.checks.routes import (
+from journeysim.journey.expected.routes import (
     RuleShare,
     build_routing_matrix,
     compute_case_state_steps,

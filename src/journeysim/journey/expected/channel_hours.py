@@ -9,8 +9,8 @@ from functools import lru_cache, partial
 import numpy as np
 
 from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_value_for_date
-from journeysim.journey.checks.closed_dates import get_actual_hours
-from journeysim.journey.checks.own_shifts import is_shut_down
+from journeysim.journey.expected.closed_dates import get_actual_hours
+from journeysim.journey.expected.own_shifts import is_shut_down
 from journeysim.journey.schema.model import Journey
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.units import MINUTES_PER_DAY, BoolArray, FloatArray

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from journeysim import load_journey
-from journeysim.journey.checks.endings import compute_endings
-from journeysim.journey.checks.routes import compute_case_contacts, compute_case_steps
+from journeysim.journey.expected.endings import compute_endings
+from journeysim.journey.expected.routes import compute_case_contacts, compute_case_steps
 
 
 def work(days=1, **keys):
