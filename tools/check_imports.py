@@ -19,6 +19,7 @@ WRAPPERS = (
     "journeysim.former_arguments",
     "journeysim.journey.patching.compatibility",
     "journeysim.search.compatibility",
+    "journeysim.branch.engines.simpy_engine",
     "journeysim.branch.formulas",
     "journeysim.market.market_metrics",
     "journeysim.demo",

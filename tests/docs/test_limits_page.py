@@ -64,7 +64,7 @@ CONSTANTS = {
     "A state's `months`, `within_months`": "market.parameters.state_schema._Months",
     "A state's `churn_factor`, `margin_factor`": "market.parameters.state_schema._Factor",
     "Closed days on which channels and back offices work": "journey.expected.own_shifts.MAX_CLOSED_DAYS",
-    "Steps of a day that SimPy checks": "branch.engines.day_check.MAX_CHECKED_STEPS",
+    "Steps of a day that SimPy checks": "branch.day_check.MAX_CHECKED_STEPS",
     "People told at a time": "market.word_of_mouth.stories._MAX_AUDIENCE",
     "Retellings in a custom propagation model": "market.word_of_mouth.custom_rules._MAX_HOPS",
     "Custom service time, days (longer patience is infinite)": (
@@ -72,7 +72,7 @@ CONSTANTS = {
         DAY_MIN,
     ),
     "Yields of your processes per simulated minute": (
-        "branch.engines.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE",
+        "branch.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE",
         1,
     ),
     "Open days of a case shown": "teach.lesson_numbers._MAX_CASE_DAYS",

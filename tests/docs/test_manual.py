@@ -86,7 +86,7 @@ def test_bibliography_has_every_cited_author_and_year() -> None:
 
 def test_listing_of_the_customer_process_is_the_source() -> None:
     (listing,) = blocks(DOCS / "explanation/branch-day.md")
-    source = ROOT / "src/journeysim/branch/engines/simpy_engine/customer.py"
+    source = ROOT / "src/journeysim/branch/simpy_engine/customer.py"
     assert listing.text in source.read_text(encoding="utf-8")
 
 

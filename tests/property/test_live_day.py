@@ -16,8 +16,8 @@ import journeysim
 from journeysim.branch import ENGINES, PendingContacts, RandomStreams, list_open_days, simulate_batches
 from journeysim.branch.cases.endings import CaseTracker
 from journeysim.branch.cases.reference.scheduler import ReferenceScheduler
+from journeysim.branch.day_engine import DayEngine
 from journeysim.branch.engines.custom_processes import attach_processes
-from journeysim.branch.engines.day_engine import DayEngine
 from journeysim.scenario.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")

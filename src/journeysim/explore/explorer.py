@@ -15,7 +15,7 @@ from numbers import Integral
 from typing import Any, Self
 
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
-from journeysim.branch.engines.day_check import check_days
+from journeysim.branch.day_check import check_days
 from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.explore.estimates import build_branch_figures
 from journeysim.explore.evaluation import Evaluation

@@ -7,8 +7,8 @@ from dataclasses import dataclass, fields
 import polars as pl
 
 from journeysim.branch.batches import merge_days
+from journeysim.branch.day_check import watch_option
 from journeysim.branch.demand.appointments import compile_plan_with_bookings
-from journeysim.branch.engines.day_check import watch_option
 from journeysim.branch.engines.steps import cast_names_to_text
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import concat_by_day, resolve_engine_name, simulate_batches

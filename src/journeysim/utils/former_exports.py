@@ -84,7 +84,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         ),
         "scenario.custom_code": "format_processes_source",
         "branch.engines.custom_rules": "CompletedStep OwnRules VisitSoFar check_custom_rules",
-        "branch.engines.simpy_engine.user_processes": "BranchHandle Record",
+        "branch.simpy_engine.user_processes": "BranchHandle Record",
         "branch.engines.steps": (
             "NONE OUTCOMES STEPS_COLUMNS StepArrays cast_names_to_text find_deciding_steps"
         ),

@@ -7,7 +7,8 @@ import yaml
 from tests.support.commands import journeysim as command
 
 import journeysim
-from journeysim.branch.engines import day_check, native, simpy_engine
+from journeysim.branch import day_check, simpy_engine
+from journeysim.branch.engines import native
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.errors import EngineMismatchError
 from journeysim.running import caches

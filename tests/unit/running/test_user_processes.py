@@ -215,7 +215,7 @@ def test_a_loop_without_time_passing_ends_in_an_error(action, is_nested, monkeyp
     def parent(env, branch):
         yield env.process(do_forever(env, branch, action))
 
-    monkeypatch.setattr("journeysim.branch.engines.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE", 500)
+    monkeypatch.setattr("journeysim.branch.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE", 500)
     with pytest.raises(
         JourneySimError, match=r"processes.py:\d+:1: do_forever: .* 09:00 without time passing"
     ):

@@ -12,10 +12,10 @@ from typing import Any, cast
 from simpy import Event, Interrupt
 from simpy.events import ProcessGenerator
 
-from journeysim.branch.engines.simpy_engine.environment import END_OF_SERVICE, BranchEnvironment
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import CALLED, SKIPPED, VisitState, WaitOutcome
 from journeysim.branch.model.routing import LEAVE
+from journeysim.branch.simpy_engine.environment import END_OF_SERVICE, BranchEnvironment
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import CALLED, SKIPPED, VisitState, WaitOutcome
 
 
 def customer(env: BranchEnvironment, branch: BranchDay, visit: VisitState) -> ProcessGenerator:

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from simpy.events import ProcessGenerator
 
-from journeysim.branch.engines.simpy_engine.customer import customer
-from journeysim.branch.engines.simpy_engine.environment import (
+from journeysim.branch.simpy_engine.customer import customer
+from journeysim.branch.simpy_engine.environment import (
     ARRIVAL,
     CAPACITY,
     CLOSING,
     SETTLED,
     BranchEnvironment,
 )
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import SKIPPED, VisitState
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import SKIPPED, VisitState
 
 
 def simulate_day(branch: BranchDay) -> list[VisitState]:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from journeysim.branch.engines.custom_rules import RULE_NAMES
 from journeysim.branch.engines.hook_adapter import USE_DEFAULT, RuleAdapter
-from journeysim.branch.engines.simpy_engine.queue_rules import QueueRulesDay
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import GroupState, QueueState, VisitState
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.plan import BranchPlan, Rank
 from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.queue_rules import QueueRulesDay
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import GroupState, QueueState, VisitState
 
 
 class CustomRulesDay(BranchDay):

@@ -14,7 +14,7 @@
 The engine uses only SimPy's public API and draws no random numbers of its own.
 """
 
-from journeysim.branch.engines.simpy_engine.simulate import simulate_days
-from journeysim.branch.engines.simpy_engine.user_processes import simulate_day_with_processes
+from journeysim.branch.simpy_engine.simulate import simulate_days
+from journeysim.branch.simpy_engine.user_processes import simulate_day_with_processes
 
 __all__ = ["simulate_day_with_processes", "simulate_days"]

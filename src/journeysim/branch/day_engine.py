@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from journeysim.branch.engines import simpy_engine
+from journeysim.branch import simpy_engine
+from journeysim.branch.day_check import check_batch
 from journeysim.branch.engines.custom_processes import AttachedProcesses
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.branch.engines.day_check import check_batch
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan

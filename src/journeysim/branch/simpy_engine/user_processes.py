@@ -18,16 +18,16 @@ from simpy.events import NORMAL, EventPriority, ProcessGenerator
 
 from journeysim.branch.engines.custom_processes import NOT_A_GENERATOR, AttachedProcesses, name_process
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.branch.engines.simpy_engine.day import simulate_day
-from journeysim.branch.engines.simpy_engine.environment import USER, WATCH, BranchEnvironment, RankedTimeout
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.simulate import collect_steps, iter_branch_days
-from journeysim.branch.engines.simpy_engine.staff_moves import StaffMoves
-from journeysim.branch.engines.simpy_engine.state import GroupState
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import DrawId
+from journeysim.branch.simpy_engine.day import simulate_day
+from journeysim.branch.simpy_engine.environment import USER, WATCH, BranchEnvironment, RankedTimeout
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.simulate import collect_steps, iter_branch_days
+from journeysim.branch.simpy_engine.staff_moves import StaffMoves
+from journeysim.branch.simpy_engine.state import GroupState
 from journeysim.errors import Problem, RuleError, preview_value, suggest_name
 from journeysim.language import lazy_format
 from journeysim.utils.units import TICKS_PER_MINUTE, to_ticks

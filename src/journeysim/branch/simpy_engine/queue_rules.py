@@ -13,9 +13,14 @@ from operator import attrgetter
 
 from simpy import Event
 
-from journeysim.branch.engines.simpy_engine.environment import END_OF_SERVICE, TIMER
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import (
+from journeysim.branch.engines.steps import NONE
+from journeysim.branch.model.day_plan import TICKS_PER_DAY
+from journeysim.branch.model.plan import BranchPlan, StepOutcome
+from journeysim.branch.model.queue_rules import LineRules
+from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.environment import END_OF_SERVICE, TIMER
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import (
     SKIPPED,
     GroupState,
     QueuePosition,
@@ -24,11 +29,6 @@ from journeysim.branch.engines.simpy_engine.state import (
     VisitState,
     WaitOutcome,
 )
-from journeysim.branch.engines.steps import NONE
-from journeysim.branch.model.day_plan import TICKS_PER_DAY
-from journeysim.branch.model.plan import BranchPlan, StepOutcome
-from journeysim.branch.model.queue_rules import LineRules
-from journeysim.branch.sampling.draws import Draws
 from journeysim.utils.units import NEVER
 
 _TURNED_AWAY = (StepOutcome.BALKED, StepOutcome.REJECTED)

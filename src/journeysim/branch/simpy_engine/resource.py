@@ -23,12 +23,17 @@ from operator import attrgetter
 import numpy as np
 from simpy import Event
 
-from journeysim.branch.engines.simpy_engine.environment import (
+from journeysim.branch.engines.steps import MAX_STEPS, NONE, make_endless_route_error
+from journeysim.branch.model.day_plan import CapacityChange
+from journeysim.branch.model.plan import BranchPlan, Rank, StepOutcome, TouchpointPlan
+from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
+from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.environment import (
     END_OF_PATIENCE,
     END_OF_SERVICE,
     BranchEnvironment,
 )
-from journeysim.branch.engines.simpy_engine.state import (
+from journeysim.branch.simpy_engine.state import (
     CALLED,
     SKIPPED,
     GroupState,
@@ -38,11 +43,6 @@ from journeysim.branch.engines.simpy_engine.state import (
     VisitState,
     WaitOutcome,
 )
-from journeysim.branch.engines.steps import MAX_STEPS, NONE, make_endless_route_error
-from journeysim.branch.model.day_plan import CapacityChange
-from journeysim.branch.model.plan import BranchPlan, Rank, StepOutcome, TouchpointPlan
-from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, FollowUp
-from journeysim.branch.sampling.draws import Draws
 from journeysim.compiled import REPORTED_STEPS
 from journeysim.utils.units import NEVER, TICKS_PER_MINUTE
 

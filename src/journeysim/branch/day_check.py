@@ -16,7 +16,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.branch.engines import native, simpy_engine
+from journeysim.branch import simpy_engine
+from journeysim.branch.engines import native
 from journeysim.branch.engines.continuous_days import simulate_continuous_days
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.branch.model.day_plan import OpenDay

@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
 
-from journeysim.branch.engines.simpy_engine.day import wave_on
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import GroupState, QueueState
 from journeysim.branch.model.day_plan import ServerSchedule
 from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.day import wave_on
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import GroupState, QueueState
 
 
 class StaffMoves:

@@ -12,18 +12,18 @@ from simpy.events import ProcessGenerator
 from journeysim.branch.engines.custom_processes import AttachedProcesses
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.engines.hook_adapter import RuleAdapter
-from journeysim.branch.engines.simpy_engine.customer import customer
-from journeysim.branch.engines.simpy_engine.day import closing, roster
-from journeysim.branch.engines.simpy_engine.environment import ARRIVAL
-from journeysim.branch.engines.simpy_engine.simulate import iter_branch_days
-from journeysim.branch.engines.simpy_engine.staff_moves import StaffMoves
-from journeysim.branch.engines.simpy_engine.state import VisitState
-from journeysim.branch.engines.simpy_engine.user_processes import BranchHandle
-from journeysim.branch.engines.simpy_engine.user_rules import CustomRulesDay
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.customer import customer
+from journeysim.branch.simpy_engine.day import closing, roster
+from journeysim.branch.simpy_engine.environment import ARRIVAL
+from journeysim.branch.simpy_engine.simulate import iter_branch_days
+from journeysim.branch.simpy_engine.staff_moves import StaffMoves
+from journeysim.branch.simpy_engine.state import VisitState
+from journeysim.branch.simpy_engine.user_processes import BranchHandle
+from journeysim.branch.simpy_engine.user_rules import CustomRulesDay
 from journeysim.utils.units import NEVER, TICKS_PER_MINUTE
 
 

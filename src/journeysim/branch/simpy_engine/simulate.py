@@ -13,16 +13,16 @@ import numpy as np
 
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.engines.hook_adapter import RuleAdapter
-from journeysim.branch.engines.simpy_engine.day import simulate_day
-from journeysim.branch.engines.simpy_engine.queue_rules import QueueRulesDay
-from journeysim.branch.engines.simpy_engine.resource import BranchDay
-from journeysim.branch.engines.simpy_engine.state import (
-    VisitState,
-)
-from journeysim.branch.engines.simpy_engine.user_rules import CustomAndQueueRulesDay, CustomRulesDay
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.draws import Draws
+from journeysim.branch.simpy_engine.day import simulate_day
+from journeysim.branch.simpy_engine.queue_rules import QueueRulesDay
+from journeysim.branch.simpy_engine.resource import BranchDay
+from journeysim.branch.simpy_engine.state import (
+    VisitState,
+)
+from journeysim.branch.simpy_engine.user_rules import CustomAndQueueRulesDay, CustomRulesDay
 from journeysim.compiled import RULE_EFFECTS_DTYPE, STEP_COLUMN_COUNT
 
 
