@@ -28,7 +28,7 @@ def find_files(*patterns):
 
 
 def test_examples_and_presets():
-    files = find_files("journeys/*.yaml", "scenarios/*.yaml", "lessons/*.yaml", "src/*/presets/*.yaml")
+    files = find_files("journeys/*.yaml", "scenarios/*.yaml", "lessons/*.yaml", "src/*/market/presets/*.yaml")
     texts = {path.name: path.read_text(encoding="utf-8") for path in files}
     assert len(texts) > 30
     assert [

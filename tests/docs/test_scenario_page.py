@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 from tests.conftest import ROOT
 
-from journeysim.metric_table import FIGURES, to_current_metric
+from journeysim.catalogue.metric_table import FIGURES, to_current_metric
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 

@@ -11,7 +11,7 @@ from journeysim import run
 from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.short.replies import choose_records, find_reply
-from journeysim.metric_table import FIGURES
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.scenario.measures import MEASURES
 from journeysim.scenario.question_words import list_vocabulary
 from journeysim.scenario.questions import OF_WHOLE_OPTIONS, parse_question

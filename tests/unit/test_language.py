@@ -350,7 +350,7 @@ def test_latin_names_are_set_off_from_chinese_by_spaces(name, expected):
 
 def test_chinese_does_not_call_every_success_a_sale() -> None:
     package = ROOT / "src/journeysim"
-    files = [package / "metrics.yaml", *package.glob("language/zh/*.po")]
+    files = [package / "catalogue/metrics.yaml", *package.glob("language/zh/*.po")]
     assert [file.name for file in files if "成交" in file.read_text(encoding="utf-8")] == []
 
 

@@ -14,7 +14,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
 from journeysim.answer.metric_columns import build_column
-from journeysim.metric_table import list_metric_names, suggest_metric
+from journeysim.catalogue.metric_table import list_metric_names, suggest_metric
 from journeysim.scenario import find_option_effect
 from journeysim.utils.results import Result
 

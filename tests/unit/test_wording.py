@@ -10,6 +10,7 @@ import pytest
 import journeysim
 from journeysim.answer import collect_assumptions, format_source
 from journeysim.answer.remarks import describe_preset
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.journey.schema.wording import Words, build_wording
 from journeysim.language import (
     MapLanguage,
@@ -25,7 +26,6 @@ from journeysim.language import (
 )
 from journeysim.language.po_files import read_po_folder
 from journeysim.market import PRESETS, load_preset
-from journeysim.metric_table import METRICS
 from journeysim.scenario import list_sampled_parameters
 
 CHINESE = read_po_folder(Path(journeysim.__file__).parent / "language" / "zh")

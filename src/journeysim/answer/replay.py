@@ -16,9 +16,9 @@ import polars as pl
 from journeysim.answer.estimates.comparable_metrics import make_metrics_comparable
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.metrics import Metric
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.errors import InputError, InputWarning, format_command
 from journeysim.language import _, gettext_noop, lazy_format
-from journeysim.metric_table import FIGURES
 from journeysim.running.outcome import RunData, get_run_header
 from journeysim.running.store import RunFolder
 from journeysim.running.tasks import (

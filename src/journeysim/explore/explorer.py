@@ -16,6 +16,7 @@ from typing import Any, Self
 
 from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
 from journeysim.branch.day_check import check_days
+from journeysim.catalogue.word_of_mouth_models import MODELS
 from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.explore.estimates import build_branch_figures
 from journeysim.explore.evaluation import Evaluation
@@ -39,7 +40,6 @@ from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.guesses import hint_at_arguments
-from journeysim.word_of_mouth_models import MODELS
 
 _MAX_CACHED_RESULTS = 24
 _SWEEP_INTERVAL = 12

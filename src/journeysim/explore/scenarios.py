@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.answer.assumed_customers import estimate_customers
+from journeysim.catalogue.word_of_mouth_models import MODELS
 from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey.schema.model import Journey
@@ -55,7 +56,6 @@ from journeysim.scenario.shared_changes import (
 from journeysim.scenario.typed_changes import is_relative
 from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.utils.files import to_yaml
-from journeysim.word_of_mouth_models import MODELS
 
 Source = Scenario | Journey | str | Path | Mapping[str, Any]
 """A journey map or a scenario, either loaded or given as a file name or a dict."""

@@ -33,10 +33,10 @@ from journeysim.answer.tables.by_name import (
 from journeysim.answer.traces import scan_replayed_table
 from journeysim.answer.variant_comparison import VariantComparison, list_input_files
 from journeysim.branch.visits_table import visits_from_steps
+from journeysim.catalogue.metric_table import add_metric_names
 from journeysim.errors import InputError, JourneySimError, Problem, format_command, suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.metric_table import add_metric_names
 from journeysim.report.curve_table import build_curve_frame
 from journeysim.report.event_log import (
     ExportedLog,

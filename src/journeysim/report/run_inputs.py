@@ -12,9 +12,9 @@ from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.run_result import Run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.answer.wording.bases import explain_endings
+from journeysim.catalogue.metric_table import METRICS, suggest_metric
 from journeysim.language import Language, get_language, use_language
 from journeysim.language.illustration import describe_guesses
-from journeysim.metric_table import METRICS, suggest_metric
 
 P = ParamSpec("P")
 T = TypeVar("T")

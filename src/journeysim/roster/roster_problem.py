@@ -20,8 +20,8 @@ import numpy as np
 from journeysim.answer.estimates.results import serialise_estimate
 from journeysim.answer.run_result import Run
 from journeysim.branch.model.day_plan import compute_weekly_paid_hours
+from journeysim.catalogue.hints import HintsAtNames
 from journeysim.errors import InputError, suggest_name
-from journeysim.hints import HintsAtNames
 from journeysim.journey.calendar.days import parse_weekdays
 from journeysim.journey.checks.duties import (
     MAX_WORKDAYS_PER_WEEK,

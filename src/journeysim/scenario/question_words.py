@@ -10,8 +10,8 @@ from typing import Any, NamedTuple, cast
 
 import yaml
 
+from journeysim.catalogue.metric_table import FIGURES, MetricEntry, to_current_metric
 from journeysim.language import LANGUAGES, LocalisedText, MapLanguage, get_translations
-from journeysim.metric_table import FIGURES, MetricEntry, to_current_metric
 from journeysim.scenario.measures import LONGEST, MEASURES, MEDIAN, PER_100
 from journeysim.scenario.question_names import normalise, simplify
 from journeysim.scenario.scenario import Scenario

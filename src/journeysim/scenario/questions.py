@@ -13,9 +13,9 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.errors import InputError, find_closest_name
 from journeysim.language import lazy_format
-from journeysim.metric_table import FIGURES
 from journeysim.scenario.measures import DIMENSIONS, MEASURES, RecordQuestion
 from journeysim.scenario.question_names import find_place, index_names, iter_map_places, normalise, simplify
 from journeysim.scenario.question_words import list_vocabulary, look_up_figure

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from journeysim.catalogue.word_of_mouth_models import MODELS
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.typed_values import respell_values
@@ -29,7 +30,6 @@ from journeysim.scenario.scenario_loader import (
 from journeysim.scenario.shared_changes import (
     is_overridden,
 )
-from journeysim.word_of_mouth_models import MODELS
 
 SCENARIO_ARGUMENTS = ("days", "months", "grid", "market", "set", "behaviour")
 _MODEL = "market.word_of_mouth.model"

@@ -11,12 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.branch.engines.custom_rules import OwnRules
+from journeysim.catalogue.hints import hint_at_changes
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.errors import InputError
-from journeysim.hints import hint_at_changes
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import use_typical_days
 from journeysim.language import Language
-from journeysim.metric_table import METRICS
 from journeysim.roster import Illness, ShiftRule, Staffing, Target, staff
 from journeysim.roster.search import DEFAULT_CONFIRMATION_RUNS
 from journeysim.roster.shifts import parse_lengths

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from journeysim.answer.estimates.scorecard import list_changed_exits
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.market.projection.programme_controls import FOLLOW_UP_CALLS
-from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import read_questions
 from journeysim.scenario.scenario import Scenario
 

@@ -16,7 +16,7 @@ from journeysim.answer.records.reading import read_question
 from journeysim.answer.records.replaying import replay_records
 from journeysim.answer.records.table import TOTAL, tabulate_rows
 from journeysim.answer.short import replies
-from journeysim.metric_table import MetricEntry
+from journeysim.catalogue.metric_table import MetricEntry
 from journeysim.running.execution import Execution
 from journeysim.scenario.measures import COUNT, DIMENSIONS, MEASURES, RecordQuestion
 from journeysim.scenario.question_words import list_vocabulary

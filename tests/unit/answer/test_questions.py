@@ -13,9 +13,9 @@ from tests.support.synthetic_runs import make_run
 import journeysim
 from journeysim.answer import decide
 from journeysim.answer.short.answer import build_short_answer
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
-from journeysim.metric_table import FIGURES
 from journeysim.scenario.question_words import list_vocabulary
 from journeysim.scenario.questions import PARTS, ask_scenario, parse_question, read_questions
 from journeysim.scenario.scenario_loader import parse_scenario

@@ -13,8 +13,8 @@ from journeysim.answer.short.answer import build_short_answer, rank_rows
 from journeysim.answer.short.part_shares import sharpen_total
 from journeysim.answer.short.replies import Reply
 from journeysim.answer.tables.breakdowns import format_outcome_name
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.language import use_language
-from journeysim.metric_table import FIGURES
 from journeysim.report.html.chain import build_chain
 from journeysim.scenario.question_names import find_place
 from journeysim.scenario.scenario_loader import parse_scenario

@@ -121,7 +121,7 @@ def test_classify_source(source: str, kind: SourceKind) -> None:
 
 @pytest.mark.parametrize("preset", PRESETS)
 def test_training_and_assumptions_are_not_classified_as_published(preset: str) -> None:
-    text = (files("journeysim") / "presets" / f"{preset}.yaml").read_text(encoding="utf-8")
+    text = (files("journeysim.market") / "presets" / f"{preset}.yaml").read_text(encoding="utf-8")
     comments = re.findall(r"^ +[\w.]+: [^#\s][^#\n]*# (.*)$", text, re.MULTILINE)
     unmeasured = [
         comment

@@ -16,9 +16,9 @@ from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.short import notes
 from journeysim.answer.tables.by_name import RESULT_TABLES
 from journeysim.answer.wording.sentences import COMPOSERS, TEMPLATES
+from journeysim.catalogue.metric_table import LINKS
 from journeysim.cli.outputs import choose_picture
 from journeysim.cli.texts.answer import format_answer
-from journeysim.metric_table import LINKS
 from journeysim.report import notebook_html, report_html
 from journeysim.report.figures.chain_content import has_chain
 from journeysim.scenario.scenario_loader import parse_scenario

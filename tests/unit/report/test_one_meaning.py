@@ -18,9 +18,9 @@ from tests.support.pages.trainer_page import go_to
 import journeysim
 from journeysim.animation import build_animation
 from journeysim.answer.short.answer import build_short_answer
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.explore.offline import build_offline_page
 from journeysim.language import use_language
-from journeysim.metric_table import METRICS
 from journeysim.report import report_html, retention_curve, told_by_month
 from journeysim.report.drawing import build_slide
 from journeysim.teach import LessonPage, simulate_playback_day

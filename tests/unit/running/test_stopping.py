@@ -12,8 +12,8 @@ from tests.support.market.maps import write_market
 from tests.support.small_branch import small_scenario
 
 from journeysim.answer.finished_run import run
+from journeysim.catalogue.metric_table import list_metric_names
 from journeysim.errors import InputError
-from journeysim.metric_table import list_metric_names
 from journeysim.running.stopping import StopRuleMonitor
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import METRICS_SCHEMA

@@ -15,7 +15,7 @@ from journeysim.search import SelectionRule
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 LESSON = resolve_file("bad-month", "lessons")
-BEHAVIOUR = resources.files("journeysim") / "presets/evidence.yaml"
+BEHAVIOUR = resources.files("journeysim") / "market/presets/evidence.yaml"
 CLINIC = {
     "journey": "Clinic",
     "words": {"en": {"place": "clinic", "organisation": "trust", "customer": "patient"}},

@@ -12,7 +12,7 @@ from enum import IntEnum
 from typing import Literal
 
 from journeysim.answer.estimates.results import Comparison, MetricKey, OptionResult
-from journeysim.metric_table import METRICS, MetricEntry
+from journeysim.catalogue.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
 _MIN_SIGNIFICANT_FRACTION, _MIN_UNCERTAIN_FRACTION = 0.2, 0.5

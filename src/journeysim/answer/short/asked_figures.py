@@ -20,8 +20,8 @@ from journeysim.answer.short.clauses import (
 )
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import quote_name
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.language import _
-from journeysim.metric_table import FIGURES
 from journeysim.scenario.questions import Question
 
 _MAX_OPTIONS = 3

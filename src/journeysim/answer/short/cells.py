@@ -27,10 +27,10 @@ from journeysim.answer.wording.figures import (
     quote_name,
 )
 from journeysim.branch.demand.paths import compute_queueing_share
+from journeysim.catalogue.metric_table import MetricEntry
 from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_plural
 from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.metric_table import MetricEntry
 from journeysim.statistics import finite_or_none
 from journeysim.utils.units import WEEKDAYS
 

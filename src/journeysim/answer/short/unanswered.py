@@ -12,9 +12,9 @@ from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.short.clauses import finish_sentence
 from journeysim.answer.short.replies import Reply, choose_records
 from journeysim.answer.wording.figures import quote_name
+from journeysim.catalogue.metric_table import FIGURES, MetricEntry
 from journeysim.language import _, get_translations, join_sentences, translate_lazy
 from journeysim.market.settings import MAX_MONTHS
-from journeysim.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.measures import MEASURES
 from journeysim.scenario.questions import Question, name_parts, parse_question
 

@@ -8,10 +8,10 @@ from datetime import date
 
 from journeysim.answer.metric_columns import format_name_preview
 from journeysim.answer.wording.phrases import Phrase, join_any
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.journey.checks.day_texts import format_date_range, format_day_key
 from journeysim.journey.checks.duties import describe_violations
 from journeysim.language import _, get_language, gettext_noop, join_sentences, translate_lazy, translate_name
-from journeysim.metric_table import METRICS
 from journeysim.utils.units import WEEKDAYS
 
 

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from journeysim.catalogue.word_of_mouth_models import ModelName
 from journeysim.cli.commands.runs import LanguageOption, PageFileOption
 from journeysim.cli.guard import choose_language, format_warnings, print_stderr
 from journeysim.examples import DEFAULT_MAP
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
-from journeysim.word_of_mouth_models import ModelName
 
 if TYPE_CHECKING:
     from journeysim.explore import Explorer

@@ -1,8 +1,8 @@
 """The schema of the customer behaviour parameters, and the checks that involve several parameters.
 
-The values and their sources are in presets/. Scores, satisfaction and reputation range from -1 to 1. A preset
-defines every parameter, and other behaviours take missing parameters from a preset, so the defaults in this
-module are not used.
+The values and their sources are in market/presets/. Scores, satisfaction and reputation range from -1 to 1. A
+preset defines every parameter, and other behaviours take missing parameters from a preset, so the defaults in
+this module are not used.
 """
 
 from __future__ import annotations

@@ -355,7 +355,7 @@ def _describe_preset_value(loc: Loc) -> str:
 
 @functools.cache
 def _read_preset(name: str) -> BehaviourSource:
-    text = (resources.files("journeysim") / "presets" / f"{name}.yaml").read_text(encoding="utf-8")
+    text = (resources.files("journeysim.market") / "presets" / f"{name}.yaml").read_text(encoding="utf-8")
     return BehaviourSource(parse_document(text, f"{name}.yaml"), text=text)
 
 

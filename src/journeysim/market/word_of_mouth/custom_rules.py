@@ -10,8 +10,8 @@ from numpy.typing import ArrayLike, NDArray
 
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
+from journeysim.catalogue.hints import HintsAtNames
 from journeysim.errors import RuleError
-from journeysim.hints import HintsAtNames
 from journeysim.language import lazy_format
 from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids, order_by_person

@@ -13,8 +13,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from journeysim.branch.sampling.streams import ColumnArrays, DrawId, RandomStreams
+from journeysim.catalogue.hints import HintsAtNames
 from journeysim.compiled import PersonArray
-from journeysim.hints import HintsAtNames
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network

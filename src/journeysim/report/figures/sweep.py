@@ -15,8 +15,8 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.short.cells import AnswerRow, Cell
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.answer.wording.figures import format_amount, format_range_heading
+from journeysim.catalogue.metric_table import LINKS
 from journeysim.language import Language, _, use_language
-from journeysim.metric_table import LINKS
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.formats import label_baseline
 from journeysim.report.figures.board import (

@@ -27,6 +27,7 @@ from journeysim.answer.tables.summaries import (
     drop_repeated_notes,
 )
 from journeysim.answer.variant_comparison import VariantComparison, list_input_files
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.language import (
     Language,
     _,
@@ -35,7 +36,6 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
 from journeysim.report.drawing.formats import label_baseline
 from journeysim.report.fonts import describe_missing_fonts

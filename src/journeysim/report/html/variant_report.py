@@ -10,9 +10,9 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.answer.wording.changes import label_changes
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
-from journeysim.metric_table import METRICS
 from journeysim.pages.templates import load_template
 from journeysim.report.html.first_page import encode_curve
 from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs

@@ -14,13 +14,13 @@ from journeysim.answer.metric_columns import (
     choose_money_unit,
 )
 from journeysim.answer.remarks import format_horizon
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.language import (
     _,
     translate_name,
     translate_plural,
 )
 from journeysim.language.illustration import mark_illustration
-from journeysim.metric_table import METRICS
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, format_labelled, wrap_text
 

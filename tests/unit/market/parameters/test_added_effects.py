@@ -17,7 +17,7 @@ def effects(behaviour):
 
 
 def write_older_copy(preset, tmp_path):
-    text = (resources.files("journeysim") / "presets" / f"{preset}.yaml").read_text(encoding="utf-8")
+    text = (resources.files("journeysim.market") / "presets" / f"{preset}.yaml").read_text(encoding="utf-8")
     older = re.sub(r".*(intensity|contagion_strong|market\.word_of_mouth).*\n", "", text)
     (tmp_path / "older.yaml").write_text(older, encoding="utf-8")
     return tmp_path / "older.yaml"

@@ -28,7 +28,7 @@ from tests.support.pages.figure_tables import (
 )
 
 from journeysim import Run, report, run
-from journeysim.metric_table import METRICS
+from journeysim.catalogue.metric_table import METRICS
 from journeysim.report import fonts, sheet
 from journeysim.report.figures.options import build_metric_label
 from journeysim.report.sheet import wrap_label

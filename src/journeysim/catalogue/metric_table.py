@@ -189,7 +189,7 @@ class MetricEntry:
 
 def _load_entries() -> dict[str, MetricEntry]:
     loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    text = (resources.files("journeysim") / "metrics.yaml").read_text(encoding="utf-8")
+    text = (resources.files(__package__) / "metrics.yaml").read_text(encoding="utf-8")
     entries = yaml.load(text, Loader=loader)  # noqa: S506 -- a safe loader
     return {name: _build_entry(name, **entry) for name, entry in entries.items()}
 

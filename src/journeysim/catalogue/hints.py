@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from typing import ParamSpec, TypeVar
 
-from journeysim.metric_table import find_meant_metric
+from journeysim.catalogue.metric_table import find_meant_metric
 from journeysim.utils.guesses import HintsAtAttributes, hint_at_arguments
 from journeysim.utils.key_index import locate_key
 
