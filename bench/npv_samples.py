@@ -16,7 +16,7 @@ from journeysim.market.parameters.uncertainty import apply_parameter_sample
 from journeysim.market.projection.metrics import compute_projection_metrics
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 
 def sample_differences(path: str, samples: int, seeds: range) -> dict[str, object]:

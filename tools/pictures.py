@@ -40,7 +40,7 @@ from journeysim.pages.server import PageServer
 from journeysim.report import quiet_style, write_report
 from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
 from journeysim.report.town.film import save_town
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 from journeysim.teach import FIRST_LESSON, LessonPage, add_translations, load_lessons
 
 ROOT = Path(__file__).resolve().parent.parent

@@ -10,7 +10,7 @@ from tests.cli.conftest import MAP
 from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import run
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,7 @@ from journeysim import search
 from journeysim.answer import decide
 from journeysim.roster.summary import format_staffing_answer
 from journeysim.roster.targets import read_scenario_targets
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 from journeysim.statistics import Estimate
 

@@ -12,7 +12,7 @@ from tools.reference import render_behaviour_reference
 
 from journeysim.journey import to_current_path
 from journeysim.market import PRESETS, list_parameters, load_preset
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 PAGE = (ROOT / "docs/explanation/evidence.md").read_text(encoding="utf-8")
 LISTED = {name: {one.path: one for one in list_parameters(load_preset(name).behaviour)} for name in PRESETS}

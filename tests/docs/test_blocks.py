@@ -25,8 +25,8 @@ from tests.support.shortcuts import shorten_roster_search, skip_long_horizon
 from journeysim import examples
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey, parse_document, parse_journey
+from journeysim.scenario.loading.scenario_loader import ALL_BRANCHES, parse_scenario
 from journeysim.scenario.scenario import ScenarioFile
-from journeysim.scenario.scenario_loader import ALL_BRANCHES, parse_scenario
 from journeysim.teach import parse_lesson
 
 PAGES = {page.relative_to(ROOT).as_posix(): blocks(page) for page in pages()}

@@ -17,7 +17,7 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.answer.tables.by_name import list_table_names
 from journeysim.cli.commands import runs as commands
 from journeysim.report import export
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 _, PAGE = (ROOT / "docs/reference/outputs.md").read_text(encoding="utf-8").split("\n## Exports\n")
 

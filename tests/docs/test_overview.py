@@ -25,7 +25,7 @@ from journeysim.market.parameters.uncertainty import group_parameters
 from journeysim.market.retention.churn import WAITING, calibrate_churn
 from journeysim.market.retention.harm_price import ChurnBasis
 from journeysim.market.word_of_mouth.reputation import CombinedExposures, update_reputation
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 BEHAVIOUR = behaviour_with()
 SHORT_MIN, LONG_MIN, ACCEPTABLE_MIN = 2, 20, BEHAVIOUR.waiting.acceptable.median

@@ -9,8 +9,8 @@ import pytest
 from tests.conftest import ROOT
 
 from journeysim.catalogue.metric_table import FIGURES, to_current_metric
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import parse_scenario
 
 PAGE = (ROOT / "docs" / "reference" / "scenario.md").read_text(encoding="utf-8")
 BLOCKS = {

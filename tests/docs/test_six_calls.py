@@ -12,7 +12,7 @@ from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey
-from journeysim.scenario.scenario_loader import load_scenario, what_if
+from journeysim.scenario.loading.scenario_loader import load_scenario, what_if
 
 README = ROOT / "journeys/README.md"
 

@@ -10,8 +10,8 @@ from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks
 
 from journeysim import run
-from journeysim.scenario.questions import parse_question
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.parsing import parse_question
 from journeysim.utils.text_tables import measure_display_width
 
 PAGES = {"en": ROOT / "docs/how-to/write-a-map.md", "zh": ROOT / "docs/zh/write-a-map.md"}

@@ -13,7 +13,7 @@ from tests.property.test_journey_mangled import TOKENS, VALUES, spots
 from journeysim.answer.remarks import collect_assumptions
 from journeysim.errors import InputError
 from journeysim.market import PRESETS, list_parameters, load_behaviour, load_preset
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 PATHS = [one.path for one in list_parameters(load_preset(PRESETS[0]).behaviour)]

@@ -12,10 +12,10 @@ from journeysim.answer.estimates.asked_rows import find_rows
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.short.replies import choose_records, find_reply
 from journeysim.catalogue.metric_table import FIGURES
-from journeysim.scenario.measures import MEASURES
-from journeysim.scenario.question_words import list_vocabulary
-from journeysim.scenario.questions import OF_WHOLE_OPTIONS, parse_question
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.measures import MEASURES
+from journeysim.scenario.questions.parsing import OF_WHOLE_OPTIONS, parse_question
+from journeysim.scenario.questions.words import list_vocabulary
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("once_without_long_horizon")]
 

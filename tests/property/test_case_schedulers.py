@@ -20,7 +20,7 @@ from journeysim.branch.cases.endings import CaseTracker
 from journeysim.market.projection.metrics import compute_projection_metrics
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 SEEDS = [

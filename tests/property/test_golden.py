@@ -8,7 +8,7 @@ from tests.support.market.maps import MAP, SCENARIO
 
 from journeysim.market.money import NPV_MONTHS
 from journeysim.running.execution import Execution
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.search import golden
 
 

@@ -9,7 +9,7 @@ from journeysim import InputError, load_scenario
 from journeysim.experience.score_metrics import score_replication
 from journeysim.journey import Distribution, Journey, get_nested
 from journeysim.journey.yaml.keys import list_paths
-from journeysim.scenario.key_uses import KeyChange, find_requirements
+from journeysim.scenario.effects.key_uses import KeyChange, find_requirements
 
 pytestmark = pytest.mark.slow
 

@@ -18,7 +18,7 @@ from journeysim.branch.cases.endings import CaseTracker
 from journeysim.branch.cases.reference.scheduler import ReferenceScheduler
 from journeysim.branch.day_engine import DayEngine
 from journeysim.branch.engines.custom_processes import attach_processes
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 

@@ -12,7 +12,7 @@ from tests.property.test_journey_mangled import spots
 from tests.support.market.small_markets import MARKET, SMALL
 
 from journeysim.errors import InputError
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 WHOLE: dict[str, Any] = {

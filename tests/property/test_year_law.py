@@ -16,8 +16,8 @@ import pytest
 
 import journeysim
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.scenario.typical_days import count_days_to_simulate, has_untypical_days
+from journeysim.scenario.calendar.typical_days import count_days_to_simulate, has_untypical_days
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")

@@ -7,8 +7,8 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.records.lookup import find_record_tables, list_curve_questions
 from journeysim.answer.short.replies import choose_records
 from journeysim.running.execution import Execution
-from journeysim.scenario.questions import parse_question
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.parsing import parse_question
 
 FERRY = """
 scenario: Ferry office

@@ -11,7 +11,7 @@ import pytest
 
 import journeysim
 from journeysim import compiled
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from tests.property import (
     test_branch_engines as engines,
     test_case_schedulers as schedulers,

@@ -11,7 +11,7 @@ import polars as pl
 from journeysim.answer.finished_run import Run
 from journeysim.running.outcome import build_run_data
 from journeysim.running.tasks import METRICS_SCHEMA, PARAMETER_SAMPLE_SCOPE
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 MAP = """\
 scenario: Lunch

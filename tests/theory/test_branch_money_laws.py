@@ -12,7 +12,7 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.people import assign_population
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 from journeysim.search.ranking import earns_money
 from journeysim.utils.files import to_yaml
 

@@ -17,7 +17,7 @@ from tests.conftest import ROOT
 from tests.support.market.claims import assert_falls, assert_rises
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 
 DAYS, REPLICATIONS = 10, 6
 TRAINED = {

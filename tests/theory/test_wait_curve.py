@@ -12,7 +12,7 @@ from journeysim.answer.records.lookup import find_record_tables
 from journeysim.report.figures.by_wait import _state_finding
 from journeysim.running.execution import Execution
 from journeysim.running.reuse import Reuse
-from journeysim.scenario.measures import CURVE_QUESTIONS
+from journeysim.scenario.questions.measures import CURVE_QUESTIONS
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("with_reuse")]
 

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from journeysim.answer.estimates.year import count_open_days_per_year
 from journeysim.running.tasks import build_first_weeks_task
+from journeysim.scenario.loading.scenario_loader import scenario_from_journey
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import scenario_from_journey
 
 _VISITS_PER_CUSTOMER_PER_YEAR = 6.85
 """Assumption: customers visit as often as at the example city branch, which has 12,000 customers."""

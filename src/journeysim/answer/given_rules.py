@@ -11,9 +11,9 @@ from journeysim.errors import InputError, JourneySimError, Problem, suggest_name
 from journeysim.language import lazy_format
 from journeysim.market.word_of_mouth import has_market_rule
 from journeysim.scenario.custom_code import freeze_rules
-from journeysim.scenario.effects import allow_custom_spread
+from journeysim.scenario.effects.detection import allow_custom_spread
+from journeysim.scenario.options.variants import attach_variants
 from journeysim.scenario.scenario import Scenario, list_journeys
-from journeysim.scenario.variants import attach_variants
 
 GivenRules = OwnRules | Mapping[str, OwnRules | None] | None
 """The rules of a whole run, or those of some variants by name."""

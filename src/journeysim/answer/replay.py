@@ -27,7 +27,7 @@ from journeysim.running.tasks import (
     SerialisedTasks,
     deserialise_task,
 )
-from journeysim.scenario.measures import MEASURES
+from journeysim.scenario.questions.measures import MEASURES
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE, RESULTS
 
 _RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9

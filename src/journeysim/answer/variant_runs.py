@@ -10,7 +10,7 @@ from journeysim.answer.finished_run import run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.journey.schema.model import Journey
 from journeysim.running.execution import DEFAULT_EXECUTION
-from journeysim.scenario.revisions import SCENARIO_ARGUMENTS, add_variants, apply_arguments
+from journeysim.scenario.loading.revisions import SCENARIO_ARGUMENTS, add_variants, apply_arguments
 from journeysim.scenario.scenario import Scenario
 
 

@@ -46,7 +46,7 @@ from journeysim.language import (
     translate_lazy,
     use_language,
 )
-from journeysim.scenario.scenario_loader import scenario_from_journey
+from journeysim.scenario.loading.scenario_loader import scenario_from_journey
 from journeysim.tables.cell_dates import NoCountsError, Span
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_tables import find_count_grid, find_typical_span

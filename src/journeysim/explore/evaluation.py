@@ -23,7 +23,7 @@ from journeysim.explore.scenarios import Baseline
 from journeysim.explore.verdict import Contest, judge_what_if, tabulate_metrics
 from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.tasks import build_branch_tasks
-from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.scenario import Scenario
 
 _MIN_REPLICATIONS = 2

@@ -36,8 +36,8 @@ from journeysim.explore.sliders import (
 from journeysim.explore.workers import Cancelled, make_checkpoint
 from journeysim.journey.checks.outcomes import has_outcomes
 from journeysim.market.projection.checkpoint import Checkpoint
-from journeysim.scenario.options import count_our_customers
-from journeysim.scenario.python_values import convert_value
+from journeysim.scenario.loading.python_values import convert_value
+from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.guesses import hint_at_arguments
 

@@ -31,11 +31,22 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.changes.shared_changes import (
+    list_shared_changes,
+    write_shared_changes,
+)
+from journeysim.scenario.changes.typed_changes import is_relative
 from journeysim.scenario.custom_code import refuse_processes
 from journeysim.scenario.file_format import OptionFile, ScenarioFile
 from journeysim.scenario.labels import merge_labels
-from journeysim.scenario.python_values import convert_value
-from journeysim.scenario.revisions import apply_arguments
+from journeysim.scenario.loading.python_values import convert_value
+from journeysim.scenario.loading.revisions import apply_arguments
+from journeysim.scenario.loading.scenario_loader import (
+    load_scenario,
+    parse_change,
+    scenario_from_document,
+    scenario_from_journey,
+)
 from journeysim.scenario.scenario import (
     DEFAULT_OPTION_NAME,
     Option,
@@ -43,17 +54,6 @@ from journeysim.scenario.scenario import (
     collect_scenario_texts,
     resolve_option_name,
 )
-from journeysim.scenario.scenario_loader import (
-    load_scenario,
-    parse_change,
-    scenario_from_document,
-    scenario_from_journey,
-)
-from journeysim.scenario.shared_changes import (
-    list_shared_changes,
-    write_shared_changes,
-)
-from journeysim.scenario.typed_changes import is_relative
 from journeysim.scenario.unasked_changes import list_confirmations
 from journeysim.utils.files import to_yaml
 

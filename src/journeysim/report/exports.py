@@ -51,7 +51,7 @@ from journeysim.report.event_log import (
     scan_steps,
 )
 from journeysim.roster.tables import build_roster_table
-from journeysim.scenario.measures import RecordQuestion
+from journeysim.scenario.questions.measures import RecordQuestion
 from journeysim.scenario.scenario import Option
 from journeysim.tables.csv_files import write_csv
 from journeysim.tables.parquet_files import KeepPart, keep_parts_beside, stream_parquet

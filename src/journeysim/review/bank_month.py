@@ -65,7 +65,7 @@ from journeysim.review.realised_effects import (
     find_implemented_options,
 )
 from journeysim.running.processes import open_pool
-from journeysim.scenario.options import load_map
+from journeysim.scenario.options.building import load_map
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.column_names import CUSTOM_NAMES_FILE
 from journeysim.tables.logs.branches import BranchRows, split_by_branch

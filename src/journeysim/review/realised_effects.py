@@ -50,8 +50,8 @@ from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
 from journeysim.market.money import compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.options import load_map
-from journeysim.scenario.scenario_loader import ALL_BRANCHES, load_scenario
+from journeysim.scenario.loading.scenario_loader import ALL_BRANCHES, load_scenario
+from journeysim.scenario.options.building import load_map
 from journeysim.utils.files import make_folder, write_json
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
 

@@ -36,8 +36,8 @@ from journeysim.journey.yaml.inner_map import (
 )
 from journeysim.journey.yaml.reader import parse_document, read_document
 from journeysim.journey.yaml.spelling import choose_like, respell_text
-from journeysim.scenario.options import build_baseline_map
-from journeysim.scenario.scenario_loader import scenario_from_document
+from journeysim.scenario.loading.scenario_loader import scenario_from_document
+from journeysim.scenario.options.building import build_baseline_map
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import WEEKDAYS, format_time

@@ -31,8 +31,8 @@ from journeysim.roster.curves import DEFAULT_REPLICATIONS
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import list_scenario_edits, write_shifts
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
+from journeysim.scenario.loading.scenario_loader import is_scenario
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import is_scenario
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.utils.units import format_duration, format_time
 

@@ -14,7 +14,7 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.scalars import parse_duration_option
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.scenario.questions import Question, read_questions
+from journeysim.scenario.questions.parsing import Question, read_questions
 from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import Estimate
 

@@ -27,12 +27,12 @@ from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nes
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.market.settings import expand_branch_names
 from journeysim.running.older_runs import rewrite_values
-from journeysim.scenario.markets import select_branch_patches
-from journeysim.scenario.options import collect_option_patches, read_map, split_patches
+from journeysim.scenario.changes.shared_changes import read_shared_patches
+from journeysim.scenario.changes.typed_changes import find_adjustment, is_relative
+from journeysim.scenario.loading.scenario_loader import scenario_from_document
+from journeysim.scenario.options.building import collect_option_patches, read_map, split_patches
+from journeysim.scenario.options.markets import select_branch_patches
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import scenario_from_document
-from journeysim.scenario.shared_changes import read_shared_patches
-from journeysim.scenario.typed_changes import find_adjustment, is_relative
 
 AS_TYPED_SINCE = 28
 """The first `RESULTS` version in which a change is applied as typed, whichever way it came in."""

@@ -21,7 +21,7 @@ from journeysim.branch.engines.custom_processes import (
 )
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.errors import InputError
-from journeysim.scenario.effects import describe_inert_option
+from journeysim.scenario.effects.detection import describe_inert_option
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.code_inventory import CodeInventory

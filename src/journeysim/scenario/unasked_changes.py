@@ -23,11 +23,11 @@ from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nes
 from journeysim.journey.yaml.scalars import is_duration
 from journeysim.language import gettext_noop, join_messages, join_names, lazy_format, translate_lazy
 from journeysim.market.settings import MarketFile
-from journeysim.scenario.hint_lines import format_lines, format_path, format_value
-from journeysim.scenario.misread_changes import find_misreadings
-from journeysim.scenario.replacements import Loss, Overreach, Replacement, try_to_build
-from journeysim.scenario.roster_effects import find_roster_effects
-from journeysim.scenario.typed_changes import find_adjustment, is_relative, to_saved_value
+from journeysim.scenario.changes.hint_lines import format_lines, format_path, format_value
+from journeysim.scenario.changes.misread_changes import find_misreadings
+from journeysim.scenario.changes.replacements import Loss, Overreach, Replacement, try_to_build
+from journeysim.scenario.changes.roster_effects import find_roster_effects
+from journeysim.scenario.changes.typed_changes import find_adjustment, is_relative, to_saved_value
 
 _MAX_LISTED = 4
 

@@ -14,8 +14,8 @@ from journeysim.errors import InputWarning
 from journeysim.journey.schema.model import Journey
 from journeysim.running.execution import Execution
 from journeysim.running.saved_rules import warn_of_missing_rules
-from journeysim.scenario.python_values import Changes
-from journeysim.scenario.revisions import apply_arguments
+from journeysim.scenario.loading.python_values import Changes
+from journeysim.scenario.loading.revisions import apply_arguments
 from journeysim.scenario.scenario import VARIANTS_IGNORED_WARNING, Scenario
 
 _VALUES_IGNORED_WARNING = 'vary: the values of a dict are ignored; write a range as "PATH=LOW..HIGH"'

@@ -14,7 +14,11 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.language import lazy_format
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS, RECOMMENDED
 from journeysim.market.parameters.uncertainty import CHOOSING, REPUTATION_WEIGHT
-from journeysim.scenario.sampled_parameters import apply_central_values, is_centred, list_drawn_parameters
+from journeysim.scenario.effects.sampled_parameters import (
+    apply_central_values,
+    is_centred,
+    list_drawn_parameters,
+)
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.search.parameters import (
     DurationParameter,

@@ -22,9 +22,9 @@ from journeysim.roster.search import DEFAULT_CONFIRMATION_RUNS
 from journeysim.roster.shifts import parse_lengths
 from journeysim.roster.targets import parse_target
 from journeysim.running.execution import DEFAULT_EXECUTION, Execution
-from journeysim.scenario.python_values import Changes
+from journeysim.scenario.loading.python_values import Changes
+from journeysim.scenario.loading.scenario_loader import load_source
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import load_source
 from journeysim.search.arguments import list_settings, prepare_search
 from journeysim.search.budget import Spending, spend
 from journeysim.search.golden_point import DEFAULT_FRESH, DEFAULT_SCREENING, Golden, golden

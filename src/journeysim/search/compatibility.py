@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.language import Language, _, use_language
 from journeysim.roster.map_file import write_shifts as write_into_map
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 from journeysim.search.budget import Spending
 from journeysim.search.golden_point import Golden, serialise_golden
 from journeysim.search.sensitivity_analysis import Sensitivity, serialise_sensitivity

@@ -29,9 +29,9 @@ from journeysim.language import (
     translate_name,
     use_language,
 )
-from journeysim.scenario.circumstances import is_sweep_without_choice
+from journeysim.scenario.loading.scenario_loader import scenario_from_journey, what_if
+from journeysim.scenario.options.circumstances import is_sweep_without_choice
 from journeysim.scenario.scenario import Option, Scenario
-from journeysim.scenario.scenario_loader import scenario_from_journey, what_if
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.teach.guesses import LEAST_EFFECT_TO_GUESS, write_guesses
 from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile

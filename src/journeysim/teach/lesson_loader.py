@@ -23,9 +23,9 @@ from journeysim.journey.yaml.document import Document, FilePosition, Loc, NodePo
 from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import LANGUAGES, Language, MapLanguage, gettext_noop, lazy_format
 from journeysim.market.retention.churn import BASE_REASONS
-from journeysim.scenario.options import resolve_extends
+from journeysim.scenario.loading.scenario_loader import scenario_from_document
+from journeysim.scenario.options.building import resolve_extends
 from journeysim.scenario.scenario import Option, Scenario
-from journeysim.scenario.scenario_loader import scenario_from_document
 from journeysim.tables.cell_dates import Span
 from journeysim.teach.lesson import GAME_PAGE, GameFile, LessonFile, ShowFile
 from journeysim.teach.playback import CASE_METRICS, DAY_METRICS, TOLD_BAD

@@ -10,7 +10,7 @@ from journeysim.errors import InputError
 from journeysim.examples import resolve_file
 from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import LANGUAGES, Language, lazy_format
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 from journeysim.teach.generated_lessons import build_change_scenario, build_game_lesson, generate_lessons
 from journeysim.teach.lesson_loader import (
     Lesson,

@@ -8,7 +8,7 @@ from dataclasses import replace
 from journeysim.answer.estimates.scorecard import list_changed_exits
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.market.projection.programme_controls import FOLLOW_UP_CALLS
-from journeysim.scenario.questions import read_questions
+from journeysim.scenario.questions.parsing import read_questions
 from journeysim.scenario.scenario import Scenario
 
 

@@ -29,7 +29,7 @@ from journeysim.errors import StoppedEarly
 from journeysim.language import gettext_noop
 from journeysim.market.retention.churn import BASE_REASONS
 from journeysim.running.progress import Progress
-from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson

@@ -306,26 +306,28 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
             "ProcessNames format_rules_source name_processes parse_process_names refuse_processes "
             "set_process_names"
         ),
-        "scenario.effects": "allow_custom_spread find_option_effect list_changes_for_all_banks",
+        "scenario.effects.detection": "allow_custom_spread find_option_effect list_changes_for_all_banks",
         "scenario.file_format": "DEFAULT_FIRST_DAY PatchPath Patches",
         "scenario.grid": "list_grid_points",
-        "scenario.markets": "DEFAULT_RIVALS",
-        "scenario.options": "resolve_extends",
+        "scenario.options.markets": "DEFAULT_RIVALS",
+        "scenario.options.building": "resolve_extends",
         "scenario.resolved": (
             "CUSTOM_RULES_FILE KEYS_EXCLUDED_FROM_ID RESULTS compute_run_id drop_display_keys "
             "find_differences format_folder_name format_saved_scenario"
         ),
-        "scenario.revisions": "add_variants apply_arguments",
-        "scenario.sampled_parameters": "SampledParameter list_fixed_parameters list_sampled_parameters",
+        "scenario.loading.revisions": "add_variants apply_arguments",
+        "scenario.effects.sampled_parameters": (
+            "SampledParameter list_fixed_parameters list_sampled_parameters"
+        ),
         "scenario.scenario": (
             "Contrast DEFAULT_OPTION_NAME Option Scenario StopRule VARIANTS_IGNORED_WARNING "
             "build_scenario_schema derive_fresh_seed list_journeys merge_option_changes"
         ),
-        "scenario.scenario_loader": (
+        "scenario.loading.scenario_loader": (
             "ALL_BRANCHES is_for_all_branches load_scenario load_scenario_or_behaviour "
             "scenario_from_document scenario_from_journey what_if"
         ),
-        "scenario.sweeps": (
+        "scenario.options.sweeps": (
             "is_baseline_in_grid is_sweep_in_setting is_sweep_of_one_key list_swept_paths parse_grid"
         ),
         "utils.files": "to_yaml",

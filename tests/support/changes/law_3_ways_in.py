@@ -4,11 +4,11 @@ import tempfile
 from dataclasses import replace
 
 import journeysim
+from journeysim.scenario.loading.revisions import apply_arguments
+from journeysim.scenario.options.sweeps import parse_grid
 
 # These have no public form that stops short of simulating.
 from journeysim.scenario.resolved import format_saved_scenario
-from journeysim.scenario.revisions import apply_arguments
-from journeysim.scenario.sweeps import parse_grid
 from tests.support.changes.by_hand import format_value
 from tests.support.changes.models import tabulate
 from tests.support.changes.scenarios import KINDS

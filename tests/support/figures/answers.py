@@ -18,9 +18,9 @@ from journeysim.answer.records.table import TOTAL, tabulate_rows
 from journeysim.answer.short import replies
 from journeysim.catalogue.metric_table import MetricEntry
 from journeysim.running.execution import Execution
-from journeysim.scenario.measures import COUNT, DIMENSIONS, MEASURES, RecordQuestion
-from journeysim.scenario.question_words import list_vocabulary
-from journeysim.scenario.questions import PARTS, parse_question
+from journeysim.scenario.questions.measures import COUNT, DIMENSIONS, MEASURES, RecordQuestion
+from journeysim.scenario.questions.parsing import PARTS, parse_question
+from journeysim.scenario.questions.words import list_vocabulary
 
 _STATISTICS = {"p50": "median {}", "p90": "p90 {}", "longest": "longest {}", "per 100": "{} per 100"}
 _STATISTICS_BY = "segment", "month", "wait", "step"

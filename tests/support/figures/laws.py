@@ -21,7 +21,7 @@ import numpy as np
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import read_exact_row
 from journeysim.answer.records.table import TOTAL
-from journeysim.scenario.measures import MEAN, MEASURES
+from journeysim.scenario.questions.measures import MEAN, MEASURES
 from journeysim.statistics import Samples, paired_difference
 
 EXACT = 1e-3

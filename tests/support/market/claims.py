@@ -17,8 +17,8 @@ from scipy.special import stdtrit
 from journeysim.market import MarketOption, SamplingMethod, apply_parameter_sample
 from journeysim.market.projection.metrics import compute_projection_metrics
 from journeysim.market.projection.replication import Projection, project_options
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from tests.conftest import ROOT
 from tests.support.market.monthly_trace import Month, record_months
 

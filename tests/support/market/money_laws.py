@@ -5,7 +5,7 @@ from __future__ import annotations
 import warnings
 
 import journeysim
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 DESK = {"served_by": "tellers", "service_time": "7 min"}

@@ -18,8 +18,8 @@ from journeysim.market.dynamics.moves import ChurnChoiceModel, build_interventio
 from journeysim.market.parameters.behaviour import BankChoiceRules, ChurnRules
 from journeysim.market.retention.churn import ChurnCalibration, build_hazard_inputs
 from journeysim.market.word_of_mouth import audience_size_cdf
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 from journeysim.utils.units import FloatArray, IntArray
 from tests.support.branch.days import changed

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from journeysim import Run, load_scenario, run
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from tests.support.market.maps import write_market
 from tests.support.small_branch import SMALL_MAP, small_scenario
 

@@ -11,7 +11,7 @@ from tests.support.synthetic_runs import make_run
 
 import journeysim
 from journeysim.answer import MetricEffect, Scorecard, build_headline_table, decide
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 

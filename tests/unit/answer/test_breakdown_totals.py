@@ -12,7 +12,7 @@ from journeysim.answer.records.lookup import find_record_tables
 from journeysim.answer.records.table import Note
 from journeysim.answer.short.replies import route_question
 from journeysim.running.execution import Execution
-from journeysim.scenario.measures import RecordQuestion
+from journeysim.scenario.questions.measures import RecordQuestion
 
 pytestmark = pytest.mark.slow
 

@@ -11,7 +11,7 @@ from journeysim.answer.tables.by_name import RESULT_TABLES
 from journeysim.cli.texts.answer import format_answer
 from journeysim.report import write_workbook
 from journeysim.report.html.notebook import notebook_html
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 HELP_DESK = """\
 scenario: Help desk

@@ -6,7 +6,7 @@ import pytest
 import journeysim
 from journeysim.answer import GainDistribution, collect_assumptions, decide
 from journeysim.answer.short.answer import build_short_answer
-from journeysim.scenario.sampled_parameters import compute_central_values
+from journeysim.scenario.effects.sampled_parameters import compute_central_values
 
 BRANCH = {
     "journey": "Desk",

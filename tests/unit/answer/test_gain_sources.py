@@ -11,7 +11,7 @@ from tests.support.synthetic_runs import make_run, make_turning_npv
 import journeysim
 from journeysim.answer import decide
 from journeysim.market.projection.metrics import NPV_PARTS
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 PHARMACY = """
 scenario: Pharmacy

@@ -17,7 +17,7 @@ from journeysim.cli.texts.answer import format_answer
 from journeysim.errors import InputError
 from journeysim.report.html.first_page import build_first_page
 from journeysim.running import Execution
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.search import (
     SelectionRule,
     golden,

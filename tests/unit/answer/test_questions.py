@@ -16,9 +16,9 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
-from journeysim.scenario.question_words import list_vocabulary
-from journeysim.scenario.questions import PARTS, ask_scenario, parse_question, read_questions
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.parsing import PARTS, ask_scenario, parse_question, read_questions
+from journeysim.scenario.questions.words import list_vocabulary
 
 LEVEL = "wait_within_target_fraction"
 

@@ -16,8 +16,8 @@ from journeysim.answer.tables.breakdowns import format_outcome_name
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.language import use_language
 from journeysim.report.html.chain import build_chain
-from journeysim.scenario.question_names import find_place
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.names import find_place
 from journeysim.search.first_ideas import _suggest_for_waits
 
 BRANCH = """

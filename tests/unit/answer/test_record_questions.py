@@ -22,8 +22,8 @@ from journeysim.cli.outputs import choose_picture
 from journeysim.cli.texts.answer import format_preliminary_answer
 from journeysim.language import use_language
 from journeysim.report import report_html
-from journeysim.scenario.questions import parse_question
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.scenario.questions.parsing import parse_question
 
 pytestmark = pytest.mark.slow
 

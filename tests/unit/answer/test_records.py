@@ -22,7 +22,7 @@ from journeysim.running.caches import locate_cache_folder
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.running.reuse import Reuse
-from journeysim.scenario.measures import DIMENSIONS, MEASURES, RecordQuestion as Question
+from journeysim.scenario.questions.measures import DIMENSIONS, MEASURES, RecordQuestion as Question
 from journeysim.statistics import estimate_mean
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")

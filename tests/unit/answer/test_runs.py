@@ -14,8 +14,8 @@ from tests.support.synthetic_runs import make_run
 from journeysim.answer.finished_run import open_run, run
 from journeysim.errors import InputError, InputWarning, JourneySimError
 from journeysim.journey import load_journey, parse_journey
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.scenario.resolved import RESULTS
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 
 MAP = """\
 journey: Small branch

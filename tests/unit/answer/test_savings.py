@@ -6,7 +6,7 @@ from tests.support.synthetic_runs import make_run
 
 import journeysim
 from journeysim.answer import decide
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SATISFIED, LEVEL, SERVED = "good_visits_fraction", "wait_within_target_fraction", "served_fraction"
 VIP_SATISFIED, CONTACTS = f"segment/vip/{SATISFIED}", "contacts_per_case"

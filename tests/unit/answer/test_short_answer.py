@@ -21,7 +21,7 @@ from journeysim.cli.outputs import choose_picture
 from journeysim.cli.texts.answer import format_answer
 from journeysim.report import notebook_html, report_html
 from journeysim.report.figures.chain_content import has_chain
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 LIBRARY = """
 scenario: Library

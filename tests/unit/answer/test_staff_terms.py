@@ -7,7 +7,7 @@ from tests.support.synthetic_runs import MAP
 
 from journeysim.answer import Terms, phrase_findings
 from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SHIFTS = "shifts: {full day: {people: 3, on: every day, break: 1 h, between: 12:00-14:00}}"
 NO_BREAK = "remove: [staff.tellers.shifts.full day.break, staff.tellers.shifts.full day.between]"

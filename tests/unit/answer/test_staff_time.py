@@ -15,7 +15,7 @@ from journeysim.answer import Scorecard, build_headline_table, decide
 from journeysim.answer.decision.records import Finding, Verdict
 from journeysim.answer.decision.staff_time import find_freed_time
 from journeysim.language import use_language
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 

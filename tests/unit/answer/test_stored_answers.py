@@ -13,8 +13,8 @@ from journeysim.answer.records import lookup
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import RESULTS
-from journeysim.scenario.scenario_loader import parse_scenario
 
 HOTLINE = """
 scenario: Redials

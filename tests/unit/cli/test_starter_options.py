@@ -9,7 +9,7 @@ import pytest
 from journeysim.cli.starter_map import StarterBranch, render_map, render_what_if
 from journeysim.journey.calendar.days import parse_spans
 from journeysim.language import use_language
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 
 def count_on_duty(journey, minute):

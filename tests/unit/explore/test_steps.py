@@ -13,7 +13,7 @@ from journeysim import Explorer
 from journeysim.answer import Scorecard, decide
 from journeysim.explore.delays import change_delays, list_delays
 from journeysim.explore.live import LivePage
-from journeysim.scenario.scenario_loader import scenario_from_journey
+from journeysim.scenario.loading.scenario_loader import scenario_from_journey
 from journeysim.search.parameters import (
     DelayParameter,
     ParameterKind,

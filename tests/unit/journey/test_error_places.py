@@ -5,7 +5,7 @@ import pytest
 from journeysim.errors import InputError
 from journeysim.journey.yaml.document import format_loc, with_nested
 from journeysim.journey.yaml.reader import parse_document
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 TEXT = """\

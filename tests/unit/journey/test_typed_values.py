@@ -11,8 +11,8 @@ from journeysim import what_if
 from journeysim.calibration.maps.merge_edits import merge_map
 from journeysim.errors import InputError
 from journeysim.journey.load import parse_journey
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
-from journeysim.scenario.sweeps import parse_grid
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
+from journeysim.scenario.options.sweeps import parse_grid
 
 MAP = """\
 journey: Branch

@@ -9,7 +9,7 @@ from journeysim.answer.estimates.results import MetricKey
 from journeysim.cli.texts.read_back import read_back
 from journeysim.errors import InputError
 from journeysim.market.dynamics.people import count_customers_and_visits
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SCENARIO = """\
 scenario: Shops

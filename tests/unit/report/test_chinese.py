@@ -15,7 +15,7 @@ from journeysim import run
 from journeysim.language import get_translations, lazy_format
 from journeysim.report import report_html, write_workbook
 from journeysim.report.html import journey_picture
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SCENARIO = """\
 scenario: 加一个窗口

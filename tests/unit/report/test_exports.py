@@ -21,7 +21,7 @@ from journeysim.answer.finished_run import Run, open_run, run
 from journeysim.calibration import read_own_steps
 from journeysim.errors import InputError, JourneySimError
 from journeysim.report import export
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 # This map has Chinese names, characters special to XML, CSV and Mermaid, and multi-visit cases.
 MAP = """\

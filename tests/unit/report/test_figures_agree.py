@@ -13,7 +13,7 @@ from journeysim.answer.wording.changes import summarise_changes
 from journeysim.report.drawing import build_slide
 from journeysim.report.html.chain import build_chain
 from journeysim.report.html.first_page import build_first_page
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.statistics import Estimate
 from journeysim.teach.generated_lessons import generate_lessons
 

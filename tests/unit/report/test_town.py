@@ -23,7 +23,7 @@ from journeysim.report.town.layout import Layout, find_times
 from journeysim.report.town.picture import Painter, plot_town
 from journeysim.report.town.story import JOIN, LEAVE, check_town, choose_replication, read_town
 from journeysim.report.town.wording import describe_cause, describe_town, write_title
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_long_horizon")]
 

@@ -14,8 +14,8 @@ import journeysim
 from journeysim import InputError, StoppedEarly
 from journeysim.running import cluster, processes as pools
 from journeysim.running.store import Chunk
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import RESULTS
-from journeysim.scenario.scenario_loader import parse_scenario
 
 HERE = dict.fromkeys(cluster._PACKAGES, "1.0") | {"python": "3.11.7.final.0"}
 

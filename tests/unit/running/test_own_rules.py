@@ -8,7 +8,7 @@ from tests.support.branch.days import BUSY, make_journey
 import journeysim
 from journeysim import JourneySimError, OwnRules, VisitSoFar
 from journeysim.errors import InputError, RuleError
-from journeysim.scenario.scenario_loader import scenario_from_journey
+from journeysim.scenario.loading.scenario_loader import scenario_from_journey
 from journeysim.search import SelectionRule, select
 
 

@@ -18,7 +18,7 @@ from journeysim.running.outcome import RunData
 from journeysim.running.processes import ChunkScheduler, TimeLimit
 from journeysim.running.store import Chunk, count_complete_replications, find_missing_replications
 from journeysim.running.workers import CAN_FORK, WorkerExecutor
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
 
 

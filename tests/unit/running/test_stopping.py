@@ -17,8 +17,8 @@ from journeysim.errors import InputError
 from journeysim.running.stopping import StopRuleMonitor
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import METRICS_SCHEMA
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.scenario.scenario import StopRule
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from journeysim.statistics import estimate_mean
 
 SCENARIO = small_scenario("""\

@@ -10,7 +10,7 @@ from journeysim.answer.finished_run import run_scenario
 from journeysim.journey import parse_journey
 from journeysim.running.execution import Execution
 from journeysim.running.unscored_steps import simulate_unscored_steps
-from journeysim.scenario.scenario_loader import what_if
+from journeysim.scenario.loading.scenario_loader import what_if
 
 MAP = """\
 journey: Desk

@@ -13,8 +13,8 @@ from journeysim.examples import SHIPPED_DIR
 from journeysim.journey import collect_map_texts, parse_journey
 from journeysim.language import lazy_format, render_message, translate_name, use_language
 from journeysim.scenario import compute_run_id
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import collect_scenario_texts
-from journeysim.scenario.scenario_loader import parse_scenario
 
 MAP = """\
 journey: Surgery

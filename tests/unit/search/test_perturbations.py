@@ -15,7 +15,7 @@ from tests.support.small_branch import small_scenario
 from tests.support.synthetic_runs import make_run
 
 from journeysim.answer.estimates.results import Comparison
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.search.golden_point import (
     Gain,
     build_improvement_scenario,

@@ -13,7 +13,7 @@ from tests.support.pages.small_lesson import small_lesson
 from journeysim import animate, run
 from journeysim.answer.wording.changes import summarise_changes
 from journeysim.language import use_language
-from journeysim.scenario.scenario_loader import load_scenario, what_if
+from journeysim.scenario.loading.scenario_loader import load_scenario, what_if
 from journeysim.teach import LessonPage, simulate_lesson
 from journeysim.teach.generated_lessons import generate_lessons, write_day_screens
 from journeysim.teach.guesses import list_counts_to_guess

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.scenario.cost_lint import collect_wages, find_unwaged_additions
-from journeysim.scenario.sweeps import is_baseline_in_grid
+from journeysim.scenario.options.sweeps import is_baseline_in_grid
+from journeysim.scenario.warnings.costs import collect_wages, find_unwaged_additions
 
 
 def adds_unwaged_staff(card: Scorecard, option: OptionResult) -> bool:

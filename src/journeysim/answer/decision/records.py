@@ -16,8 +16,8 @@ from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
 from journeysim.answer.estimates.workloads import Levels
 from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import LazyMessage
+from journeysim.scenario.effects.values_in_effect import ChangedSetting
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.values_in_effect import ChangedSetting
 from journeysim.statistics import finite_or_none
 
 if TYPE_CHECKING:

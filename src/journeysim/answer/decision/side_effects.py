@@ -18,7 +18,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.demand.appointments import compare_slots
 from journeysim.journey.schema.model import Journey
-from journeysim.scenario.closures import list_closures
+from journeysim.scenario.effects.closures import list_closures
 
 _MAX_BRIEF_CLOSURE_DAYS = 92
 """Changed opening hours that last less than a quarter are reported as a total instead of per week."""

@@ -28,12 +28,12 @@ from journeysim.answer.estimates.year import (
 )
 from journeysim.journey.checks.outcomes import iter_reachable_rules
 from journeysim.journey.schema.model import Journey
-from journeysim.scenario.scenario import Option
-from journeysim.scenario.typical_days import count_days_to_clear
-from journeysim.scenario.year import (
+from journeysim.scenario.calendar.typical_days import count_days_to_clear
+from journeysim.scenario.calendar.year import (
     is_replayed,
     list_own_terms,
 )
+from journeysim.scenario.scenario import Option
 from journeysim.statistics import SIGNIFICANCE_LEVEL, Samples, paired_difference
 from journeysim.utils.units import FloatArray
 

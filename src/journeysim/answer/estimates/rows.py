@@ -35,7 +35,7 @@ from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.catalogue.metric_table import FIGURES, MetricEntry
-from journeysim.scenario.effects import find_option_effect
+from journeysim.scenario.effects.detection import find_option_effect
 from journeysim.scenario.scenario import list_journeys
 from journeysim.statistics import Samples, paired_difference
 

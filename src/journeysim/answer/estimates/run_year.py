@@ -30,11 +30,11 @@ from journeysim.answer.estimates.year import (
     list_calendar_groups,
 )
 from journeysim.branch.model.plan import compile_map
-from journeysim.scenario.scenario import Option, Scenario
-from journeysim.scenario.year import (
+from journeysim.scenario.calendar.year import (
     count_changed_days,
     list_year_days,
 )
+from journeysim.scenario.scenario import Option, Scenario
 from journeysim.statistics import Samples
 
 _VISIBLE_SHARE = 0.01

@@ -25,7 +25,7 @@ from journeysim.market.parameters.uncertainty import (
     TALKING,
     SamplingMethod,
 )
-from journeysim.scenario.sampled_parameters import list_central_parameters
+from journeysim.scenario.effects.sampled_parameters import list_central_parameters
 from journeysim.scenario.scenario import Scenario
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
 from journeysim.utils.deferred import pl

@@ -6,6 +6,6 @@
 - ``reading``: what a question means in a run. ``estimation``: the sums of the records, and their estimates.
 - ``customer_months``: the one table of records that analysts get whole.
 
-The measures and dimensions are declared in ``scenario/measures.py``. Import this package only where a
-question needs it, so that other runs do not pay for it.
+The measures and dimensions are declared in ``scenario/questions/measures.py``. Import this package only where
+a question needs it, so that other runs do not pay for it.
 """

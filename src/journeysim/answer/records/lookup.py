@@ -17,7 +17,7 @@ from journeysim.answer.records.table import RecordTable
 from journeysim.answer.replay import choose_checked_metrics, is_of_earlier_version, locate_run
 from journeysim.errors import InputError
 from journeysim.running.execution import Execution
-from journeysim.scenario.measures import CURVE_QUESTIONS, RecordQuestion
+from journeysim.scenario.questions.measures import CURVE_QUESTIONS, RecordQuestion
 from journeysim.utils.files import make_folder, write_json
 
 QUESTIONS_FOLDER = "questions"

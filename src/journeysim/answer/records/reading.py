@@ -13,7 +13,14 @@ from journeysim.answer.records.groups import Bands
 from journeysim.experience.channels import find_channels
 from journeysim.journey.schema.model import PHONE_CHANNELS
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.measures import CASES, DAY_DIMENSIONS, DIMENSIONS, MEASURES, PER_100, RecordQuestion
+from journeysim.scenario.questions.measures import (
+    CASES,
+    DAY_DIMENSIONS,
+    DIMENSIONS,
+    MEASURES,
+    PER_100,
+    RecordQuestion,
+)
 from journeysim.scenario.scenario import list_journeys
 from journeysim.utils.units import MINUTES_PER_DAY
 

@@ -22,7 +22,7 @@ from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import quote_name
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.language import _
-from journeysim.scenario.questions import Question
+from journeysim.scenario.questions.parsing import Question
 
 _MAX_OPTIONS = 3
 

@@ -28,13 +28,13 @@ from journeysim.language import (
     get_language,
     translate_name,
 )
-from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.sweeps import (
+from journeysim.scenario.changes.typed_changes import find_adjustment, is_relative
+from journeysim.scenario.effects.values_in_effect import to_typed_value
+from journeysim.scenario.options.sweeps import (
     list_sweep_points,
     list_swept_paths,
 )
-from journeysim.scenario.typed_changes import find_adjustment, is_relative
-from journeysim.scenario.values_in_effect import to_typed_value
+from journeysim.scenario.scenario import Scenario
 
 AMOUNT = re.compile(r"([+-]?\d+(?:\.\d+)?) ?([^\d,]*)")
 """A number and its unit."""

@@ -15,8 +15,8 @@ from journeysim.answer.wording.figures import quote_name
 from journeysim.catalogue.metric_table import FIGURES, MetricEntry
 from journeysim.language import _, get_translations, join_sentences, translate_lazy
 from journeysim.market.settings import MAX_MONTHS
-from journeysim.scenario.measures import MEASURES
-from journeysim.scenario.questions import Question, name_parts, parse_question
+from journeysim.scenario.questions.measures import MEASURES
+from journeysim.scenario.questions.parsing import Question, name_parts, parse_question
 
 _OF_NPV = ("worth_3_years", "break_even_month", "npv_from_costs")
 _UNIT_COSTS = ("cost_per_visit", "cost_per_success")

@@ -27,16 +27,16 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, capitalise, gettext_noop, translate_name, translate_plural
-from journeysim.scenario.closures import list_closures
-from journeysim.scenario.scenario import Option, Scenario
-from journeysim.scenario.typed_changes import find_adjustment
-from journeysim.scenario.values_in_effect import (
+from journeysim.scenario.changes.typed_changes import find_adjustment
+from journeysim.scenario.effects.closures import list_closures
+from journeysim.scenario.effects.values_in_effect import (
     ChangedSetting,
     ValueChange,
     get_branch_maps,
     split_changes,
     to_typed_value,
 )
+from journeysim.scenario.scenario import Option, Scenario
 
 CHANGE_PHRASES = {
     "more_staff": gettext_noop("{group} raised from {today} to {value}"),

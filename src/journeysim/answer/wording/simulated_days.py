@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from journeysim.answer.wording.sentences import TechnicalNote
 from journeysim.language import _, join_sentences
+from journeysim.scenario.calendar.typical_days import (
+    count_days_to_simulate,
+    has_untypical_days,
+    overweights_dates,
+)
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.typical_days import count_days_to_simulate, has_untypical_days, overweights_dates
 
 
 def describe_day_limit(*scenarios: Scenario, is_daily: bool = False) -> str:

@@ -32,9 +32,9 @@ from journeysim.market.parameters.presets import load_behaviour
 from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.settings import MarketBranch
 from journeysim.running.tasks import build_market_task
-from journeysim.scenario.options import load_map
+from journeysim.scenario.loading.scenario_loader import what_if
+from journeysim.scenario.options.building import load_map
 from journeysim.scenario.scenario import Scenario
-from journeysim.scenario.scenario_loader import what_if
 from journeysim.tables.labels import fold_label
 
 if TYPE_CHECKING:

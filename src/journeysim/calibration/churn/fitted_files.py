@@ -29,8 +29,8 @@ from journeysim.market.parameters.presets import (
     list_parameters,
     load_behaviour_document,
 )
-from journeysim.scenario.options import load_map
-from journeysim.scenario.scenario_loader import what_if
+from journeysim.scenario.loading.scenario_loader import what_if
+from journeysim.scenario.options.building import load_map
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
 from journeysim.utils.files import to_yaml, write_atomically

@@ -36,7 +36,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import has_recorded_days, use_recorded_days
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import lazy_format
-from journeysim.scenario.options import load_map
+from journeysim.scenario.options.building import load_map
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.utils.files import write_json
 

@@ -21,8 +21,8 @@ from journeysim.report.drawing.formats import (
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
+from journeysim.scenario.effects.values_in_effect import get_branch_maps
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
-from journeysim.scenario.values_in_effect import get_branch_maps
 from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (

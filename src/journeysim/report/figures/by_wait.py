@@ -15,7 +15,7 @@ from journeysim.language import Language, _, capitalise, gettext_noop, join_sent
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_note, create_panels, open_figure, wrap_label
-from journeysim.scenario.measures import CURVE_QUESTIONS
+from journeysim.scenario.questions.measures import CURVE_QUESTIONS
 from journeysim.statistics import SIGNIFICANCE_LEVEL, estimate_mean, paired_difference
 from journeysim.utils.tones import BAD_COLOUR, BASELINE_COLOUR, GOOD_COLOUR
 

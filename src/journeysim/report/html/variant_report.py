@@ -17,7 +17,7 @@ from journeysim.pages.templates import load_template
 from journeysim.report.html.first_page import encode_curve
 from journeysim.report.html.page_sections import fit_table_to_page, typeset_minus_signs
 from journeysim.report.workbook_cells import convert_cell
-from journeysim.scenario.shared_changes import list_shared_changes
+from journeysim.scenario.changes.shared_changes import list_shared_changes
 
 if TYPE_CHECKING:
     from xlsxwriter import Workbook

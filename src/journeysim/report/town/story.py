@@ -31,7 +31,7 @@ from journeysim.market.customers.state import OURS
 from journeysim.market.projection.replication import Projection
 from journeysim.report.drawing.changes import choose_options
 from journeysim.report.figures.town_layout import order_people
-from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.units import FloatArray, IntArray
 

@@ -19,7 +19,7 @@ from journeysim.cli.texts.answer import format_answer
 from journeysim.journey import to_current_path
 from journeysim.language import use_language
 from journeysim.market.parameters.word_of_mouth_schema import Programme
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 CALL = {"win_back": 0.4, "cost_each": 50}

@@ -13,8 +13,8 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
 from journeysim.running.outcome import build_run_data
 from journeysim.running.tasks import METRICS_SCHEMA
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import compute_run_id
-from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import difference_of_differences, paired_difference
 
 SCENARIO = """\

@@ -14,7 +14,7 @@ from journeysim.answer.estimates.year import WEEKS_PER_YEAR
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import average_what_if
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 COUNTER = {
     "journey": "Counter",

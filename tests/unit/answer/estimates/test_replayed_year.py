@@ -8,9 +8,9 @@ import pytest
 
 import journeysim
 from journeysim.answer.estimates.year import count_open_days_per_year
-from journeysim.scenario.scenario_loader import load_scenario
-from journeysim.scenario.typical_days import has_untypical_days
-from journeysim.scenario.year import count_changed_days
+from journeysim.scenario.calendar.typical_days import has_untypical_days
+from journeysim.scenario.calendar.year import count_changed_days
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 TWO_WEEKS = [4, 5, 6, 7, 8, 11, 12, 13, 14, 15]
 

@@ -15,8 +15,8 @@ from journeysim.answer.short.accounts import build_account
 from journeysim.branch.metrics import Metric
 from journeysim.explore.verdict import judge_what_if
 from journeysim.report.html.chain_money import _get_annual
-from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.scenario.typical_days import has_untypical_days
+from journeysim.scenario.calendar.typical_days import has_untypical_days
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.search import best
 from journeysim.search.budget import _compute_extra_cost
 

@@ -16,7 +16,7 @@ from journeysim.journey import find_typical_duties, format_calendar, parse_journ
 from journeysim.roster.tables import build_roster_table
 from journeysim.roster.wall_page import render_weekly_roster
 from journeysim.roster.week import build_roster_week
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 MONDAY = date(2027, 3, 1)

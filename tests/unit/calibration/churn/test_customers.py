@@ -16,7 +16,7 @@ from journeysim.answer.finished_run import run
 from journeysim.calibration import customers_text, fit_customers, write_behaviour
 from journeysim.errors import InputError
 from journeysim.market import find_parameter_sources, load_behaviour
-from journeysim.scenario.scenario_loader import load_scenario
+from journeysim.scenario.loading.scenario_loader import load_scenario
 
 MONTHS = """\
 month;customers at start;customers at end;accounts closed;accounts opened;satisfied

@@ -9,7 +9,7 @@ from journeysim.errors import InputError
 from journeysim.journey import get_nested, parse_journey
 from journeysim.market import load_behaviour
 from journeysim.scenario import format_saved_scenario
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 MEAN = "touchpoints.counter.service_time.gamma.mean"
 FAILURES = "touchpoints.counter.failure_rate"

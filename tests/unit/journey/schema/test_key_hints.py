@@ -9,7 +9,7 @@ from journeysim.errors import InputError
 from journeysim.journey import build_journey_schema
 from journeysim.journey.schema.key_hints import KEY_SYNONYMS
 from journeysim.scenario import build_scenario_schema
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.schema.key_hints import KEY_ADVICE, means
 from journeysim.journey.yaml.document import with_nested
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 TEXT = """\
 journey: Quay

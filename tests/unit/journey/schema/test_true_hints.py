@@ -10,7 +10,7 @@ from journeysim.journey import Journey, get_nested, parse_document
 from journeysim.journey.schema.field_types import find_model
 from journeysim.journey.yaml.document import with_nested
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 TEXT = """\

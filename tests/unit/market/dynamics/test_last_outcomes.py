@@ -8,7 +8,7 @@ from tests.support.market.small_markets import make_state
 
 import journeysim
 from journeysim.market.dynamics.last_outcomes import EndedCases, record_last_outcomes
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SCENARIO = """\
 scenario: Claims

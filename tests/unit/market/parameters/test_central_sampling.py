@@ -7,7 +7,7 @@ import pytest
 
 import journeysim
 from journeysim.market import HYPERCUBE_SIZE, PRESETS, MarketOption, apply_parameter_sample, list_parameters
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 OFFICE = """\
 scenario: Office

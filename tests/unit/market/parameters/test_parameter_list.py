@@ -21,7 +21,7 @@ from journeysim.market import (
     load_behaviour,
     load_preset,
 )
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils.files import to_yaml
 
 SOURCE = re.compile(r"\bassumption\b|\bservice training\b|\bTARP\b|\bsurveys?\b|\b(19|20)\d\d\b")

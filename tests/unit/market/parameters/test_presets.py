@@ -20,9 +20,9 @@ from journeysim.market import (
     load_behaviour,
     load_preset,
 )
+from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import build_scenario_schema
-from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from journeysim.utils.files import to_yaml
 
 MAP = SMALL_MAP.replace("per_hour: 40", "per_hour: 30")

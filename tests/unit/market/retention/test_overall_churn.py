@@ -9,7 +9,7 @@ from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.retention.churn import ALL_REASONS
-from journeysim.scenario.values_in_effect import ChangedSetting
+from journeysim.scenario.effects.values_in_effect import ChangedSetting
 
 SEGMENTS = {"priority": {"share": 0.5, "margin_per_year": 3000}, "ordinary": {"share": 0.5}}
 WAIT = {"extra_wait": "12 min"}

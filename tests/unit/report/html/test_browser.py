@@ -15,7 +15,7 @@ from tests.support.small_branch import small_scenario
 from journeysim import Journey, run
 from journeysim.report import write_report
 from journeysim.report.figures.chain_content import has_chain
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.slow
 

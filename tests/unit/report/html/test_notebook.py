@@ -20,7 +20,7 @@ from journeysim.report import notebook_html
 from journeysim.report.drawing import sample
 from journeysim.report.html import notebook
 from journeysim.report.html.journey_picture import render_journey_picture
-from journeysim.scenario.scenario_loader import parse_scenario
+from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 NASTY = "<b>R&D</b> 网点"
 OPTIONS = f"""

@@ -17,7 +17,7 @@ from journeysim.answer.short.cells import format_figure
 from journeysim.language import _
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.options.building import count_our_customers
 from journeysim.utils.tones import BETTER, WORSE, Tone
 
 

@@ -1,0 +1,325 @@
+"""What a scenario asks for, as ``FIGURE [by PART | at NAME] [at least | at most TARGET]``.
+
+In Chinese, the same is ``[按PART | NAME的] FIGURE [不低于 | 不超过 TARGET]``. The figures are looked up in
+``question_words``, and the names in ``question_names``.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import NamedTuple
+
+from journeysim.catalogue.metric_table import FIGURES
+from journeysim.errors import InputError, find_closest_name
+from journeysim.language import lazy_format
+from journeysim.scenario.questions.measures import DIMENSIONS, MEASURES, RecordQuestion
+from journeysim.scenario.questions.names import find_place, index_names, iter_map_places, normalise, simplify
+from journeysim.scenario.questions.words import list_vocabulary, look_up_figure
+from journeysim.scenario.scenario import Scenario
+from journeysim.utils.units import MINUTES_PER_DAY
+
+
+class Part(NamedTuple):
+    """A breakdown of a figure."""
+
+    words: tuple[str, ...]  # its Chinese name, and then its other names
+    scopes: tuple[tuple[str, ...], ...]  # what it can mean, of which the first that a run has counts
+
+
+PARTS = {
+    "segment": Part(("客群", "customer group"), (("segment",),)),
+    "channel": Part(("渠道",), (("channel",),)),
+    "step": Part(
+        ("环节", "步骤", "触点", "touchpoint", "queue"),
+        (("need_step", "need_delay"), ("touchpoint", "work"), ("source_touchpoint",)),
+    ),
+    "need": Part(("业务",), (("need",), ("source_need",))),
+    "staff": Part(("岗位", "team", "staff group"), (("staff",),)),
+    "branch": Part(("网点",), (("branch",),)),
+    "hour": Part(("时段", "小时", "half hour", "time of day"), (("half_hour",),)),
+    "day": Part(("日", "weekday"), (("day",), ("changed_days",))),
+    "month": Part(("月", "月份"), (("month",),)),
+    "outcome": Part(("结果",), (("outcome",), ("last_outcome",))),
+    "reason": Part(("原因",), (("reason",), ("choice",))),
+    "state": Part(("状态",), (("state",),)),
+}
+OF_WHOLE_OPTIONS = (
+    "worth_3_years",
+    "extra_cost_per_year",
+    "one_off_cost",
+    "one_off_value",
+    "cost_per_year",
+    "break_even_month",
+    "extra_value_per_year",
+    "net_gain_per_year",
+    "freed_hours_per_year",
+    "npv_from_costs",
+)
+"""The figures of the table's last rows, which have neither parts nor targets."""
+_DIMENSION_BY_WORD = {word: name for name, each in DIMENSIONS.items() for word in each.words.split(", ")}
+_PART_BY_WORD = {
+    **_DIMENSION_BY_WORD,
+    **{word: name for name, part in PARTS.items() for word in (name, f"{name}s", *part.words)},
+    "星期": "day",
+}
+_CHINESE_PARTS = "|".join(
+    sorted((word for word in _PART_BY_WORD if not word.isascii()), key=len, reverse=True)
+)
+_AT_LEAST = r"\b(?:at least|above|over|no less than)\b|>=?|≥|不低于|不少于|至少"
+_AT_MOST = r"\b(?:at most|below|under|no more than)\b|<=?|≤|不超过|不高于|至多"
+_FORMS = (
+    r"(?P<figure>.*)",
+    r"(?P<figure>.+) (?:by|per) (?P<part>.+)",
+    rf"[按各分]\s*(?P<part>{_CHINESE_PARTS})\s*(?:[分看]?的)?(?P<figure>.+)",
+    r"(?P<figure>.+?)\s*按\s*(?P<part>.+)",
+)
+_BEFORE_NAME = r" (?:at|for|among|on|in|of|about|around|between|from)(?= )"
+_MINUTES = {
+    r"s|secs?|seconds?|秒钟?": 1 / 60,
+    r"mins?|minutes?|分钟?": 1.0,
+    r"h|hours?|小时": 60.0,
+    r"d|days?|天": MINUTES_PER_DAY,
+    r"weeks?|周": 7 * MINUTES_PER_DAY,
+}
+_WITHIN = (
+    r"(?:served|answered) (?:with)?in (\d[\d.]* ?[a-z]+)"
+    r"|(\d[\d.]* ?(?:小时|分钟|秒))内(?:受理|接通)(?:率|的?比例)?"
+)
+_NEAREST = {"revenue|income": "margin", "收入": "客户利润"}
+"""Figures that no run has, and the nearest that it does. These are suggested, but never taken for them."""
+_OF_QUEUES = r" \(of those who queue\)|排队者中"
+_LABEL_FORMS = {
+    r', ?(under ".*"|在“.*”下)$': "",  # the variant
+    r" ?\(({names})\)$": "",  # the need or branch of a shared step
+    r"(?<!, hours)(?<!天), ?(min|分钟|{currency}|\w?元|英镑)(?= a year$|$)": "",
+    r"^(.+ by [^:\"]+|按[^:“]+): ?.+": r"\1",  # one band of a breakdown
+    r"^mean wait(.*) \(all visits\)": r"wait_all_mean_min\1",
+    r"全体来客平均等候": "wait_all_mean_min",
+    _OF_QUEUES: "",
+    r" \(at the last attempt\)|最后一次尝试时": "",
+    r"^days to close a case(.*) \(to the last visit\)": r"days_to_resolution_mean\1",
+    r"截至最后一次到访的办结天数": "days_to_resolution_mean",
+    r"^work(.*), hours a year$": r"staff hours\1",
+    r"^每年 ?(?=“|关于|.+的)": "",
+    r"^关于(“.*”)": r"\1的",
+    r"^(第 ?\d+ ?个月)(?!的)": r"\1的",
+}
+"""How the label of a row of the answer is rewritten as a question."""
+_EXACT = r" \((all visits|with any outcome)\)|全体来客(?!中)|不论结果的"
+_HORIZON = r" (?:after|over|in|within) (\d+) months?|(?<!第 )(?<![第\d])(\d+) ?个月(?:后的|内的?)?"
+
+
+class Question(NamedTuple):
+    """One figure that the user asks for."""
+
+    figures: tuple[str, ...]  # the stored ones that the words can mean; the first that the run has counts
+    part: str = ""  # a key of `PARTS` or of `DIMENSIONS`
+    name: str = ""  # of one step, segment or other part
+    is_of_calls: bool = False
+    direction: int = 0  # 1 for "at least", -1 for "at most"
+    target: float | str = ""  # a share in percent, a duration in minutes, or the name of an option
+    text: str = ""
+    figure_words: str = ""  # the part of the text that names the figure
+    measure: str = ""  # that figure's key in `MEASURES`, if it has one
+    is_label: bool = False  # whether it is that of a row, whose wait may cover those who never queue
+    is_exact: bool = False  # whether the figure may not give way to the one that it is `shown_as`
+    of_records: RecordQuestion | None = None  # the same question to the records, if they can have the answer
+
+    @property
+    def is_target_by_day(self) -> bool:
+        """Whether the question sets a target that must hold on every type of day."""
+        return bool(self.direction) and self.part == "day" and not self.name
+
+    @property
+    def is_of_whole_options(self) -> bool:
+        """Whether it asks for one of the table's last rows."""
+        return any(name in OF_WHOLE_OPTIONS for name in self.figures)
+
+
+def ask_scenario(scenario: Scenario, texts: Sequence[str]) -> Scenario:
+    """Return a scenario, and its variants, with other questions. An invalid one raises `InputError`.
+
+    The scenario's targets stay in force unless one of the questions has its own.
+    """
+    variants = tuple(replace(each, scenario=ask_scenario(each.scenario, texts)) for each in scenario.variants)
+    if texts and not any(parse_question(str(text), scenario).direction for text in texts):
+        texts = [*texts, *(each.text for each in read_questions(scenario) if each.direction)]
+    asked = replace(scenario, settings={**scenario.settings, "ask": [*texts]}, variants=variants)
+    read_questions(asked)
+    return asked
+
+
+def read_questions(scenario: Scenario) -> list[Question]:
+    """Return the questions of a scenario, or raise `InputError`."""
+    questions = [parse_question(str(text), scenario) for text in scenario.settings.get("ask", ())]
+    targets = sum(bool(each.direction) for each in questions)
+    if (count := max(targets, len(questions) - targets)) > 2:
+        hint = "ask the saved run for the others"
+        raise InputError.at("ask", "at most two figures can be asked for", str(count), hint)
+    return questions
+
+
+def parse_question(text: str, scenario: Scenario) -> Question:
+    """Return one question about a scenario, or raise `InputError`."""
+    words = normalise(text).rstrip("?.。")
+    if within := re.search(_WITHIN, words):
+        limit = within[1] or within[2]
+        if not math.isclose(
+            float(_add_number(Question(("wait_mean_min",)), limit).target), scenario.target_wait_min
+        ):
+            hint = lazy_format("write target_wait: {} in the scenario, and run it again", limit)
+            raise InputError.at("ask", "the service level is measured against another wait", text, hint)
+        words = words.replace(within[0], "service level")
+    bounds = _list_bounds(words, scenario)
+    readings = [partial(_parse_with_target, text, words, bound, scenario) for bound in bounds]
+    return _take_first([*readings, partial(_parse_label, words, scenario)])._replace(text=text)
+
+
+def _take_first(readings: Iterable[Callable[[], Question]]) -> Question:
+    """Return the first of some readings that makes sense, or raise the error of the first."""
+    errors = []
+    for read in readings:
+        try:
+            return read()
+        except InputError as error:
+            errors.append(error)
+    raise errors[0]
+
+
+def _list_bounds(words: str, scenario: Scenario) -> list[re.Match[str] | None]:
+    """Return where a target can begin, or None for nowhere. The "over" of a name "over 65" comes last."""
+    names = index_names(scenario, (place.name for place in iter_map_places(scenario)))
+    taken = {
+        at for name in names for each in re.finditer(re.escape(name), words) for at in range(*each.span())
+    }
+    bounds = [*re.finditer(rf"(?<=.)(?:(?P<least>{_AT_LEAST})|{_AT_MOST})", words)]
+    in_names = [each for each in bounds if taken.issuperset(range(*each.span()))]
+    return [*(each for each in bounds if each not in in_names), None, *in_names]
+
+
+def _parse_with_target(text: str, words: str, bound: re.Match[str] | None, scenario: Scenario) -> Question:
+    question = _parse_subject(words[: bound and bound.start()].strip(), scenario)
+    if question.is_of_whole_options and (bound or question.part or question.name):
+        hint = "ask for it alone; journeysim optimise --budget finds the best plan within a cost"
+        raise InputError.at("ask", "this figure has neither parts nor a target", text, hint)
+    if bound is None:
+        return question
+    if not question.figures or question.part not in ("", *PARTS):
+        hint = lazy_format("ask for {} without the target", words[: bound.start()].strip())
+        raise InputError.at("ask", "only the figures that a run stores can have a target", text, hint)
+    question = question._replace(direction=1 if bound["least"] else -1)
+    target = words[bound.end() :].strip()
+    options = dict.fromkeys(("today", "now", "现状", "现在"), scenario.baseline)
+    options |= index_names(scenario, [option.name for option in scenario.options])
+    if option := options.get(simplify(target)):
+        return question._replace(target=option)
+    return _add_number(question, target)
+
+
+def _parse_label(words: str, scenario: Scenario) -> Question:
+    """Parse the label of a row, which adds a unit, a period or whom it covers to the figure and its place."""
+    currency = re.escape(normalise(scenario.baseline_option.journey.currency) or "min")
+    is_label = not re.search(_OF_QUEUES, words)
+    names = "|".join(
+        map(re.escape, index_names(scenario, (place.name for place in iter_map_places(scenario))))
+    )
+    for pattern, replacement in _LABEL_FORMS.items():
+        words = re.sub(pattern.format(currency=currency, names=names), replacement, words)
+    words, is_exact = re.subn(_EXACT, "", words)
+    market, period = scenario.baseline_option.market, re.search(_HORIZON, words)
+    if market and period:
+        words, months = words.replace(period[0], ""), int(period[1] or period[2])
+        is_of_a_year = months == 12 and re.search("hear|leav|听到|概率", words)
+        words += "" if months == market.months or is_of_a_year else f" in month {months}"
+    return _parse_with_target(words, words, None, scenario)._replace(
+        is_label=is_label, is_exact=bool(is_exact)
+    )
+
+
+def _parse_subject(words: str, scenario: Scenario) -> Question:
+    """Parse a question without its target. The reading that finds the longest figure counts."""
+    splits = [*_iter_splits(words)]
+    readings = [
+        partial(_build_question, scenario, **each)
+        for each in sorted(splits, key=lambda each: -len(each["figure"]))
+        if look_up_figure(each["figure"], scenario)
+    ]
+    if readings:
+        return _take_first(readings)
+    figure, language = splits[:2][-1]["figure"].strip(), "en" if words.isascii() else "zh"
+    measures = [each.words.split(", ") for each in MEASURES.values()]
+    terms = [each[language] for each in list_vocabulary()]
+    terms += [[word for word in each if word.isascii() == words.isascii()] for each in measures]
+    close = find_closest_name(figure, (word for each in terms for word in each), 0.75)
+    close = next((word for pattern, word in _NEAREST.items() if re.search(pattern, figure)), close)
+    listed = lazy_format("known: {}", ", ".join(dict.fromkeys(each[0] for each in terms)))
+    hint = lazy_format("did you mean {}?", close) if close else listed
+    raise InputError.at("ask", "no figure has this name", figure, hint)
+
+
+def _iter_splits(words: str) -> Iterator[dict[str, str]]:
+    """Yield every way to divide some words into a figure and a part or name."""
+    yield from (match.groupdict() for form in _FORMS if (match := re.fullmatch(form, words)))
+    for match in re.finditer(_BEFORE_NAME, words):
+        yield {"figure": words[: match.start()], "name": words[match.end() :].strip()}
+    for match in re.finditer("(?<=.)的(?=.)", words):
+        yield {"figure": words[match.end() :], "name": words[: match.start()]}
+
+
+def name_parts(language: str) -> dict[str, str]:
+    """Return the word for each breakdown of the stored figures and of the records."""
+    words = {name: (name, *part.words) for name, part in PARTS.items()}
+    words |= {name: (*each.words.split(", "),) for name, each in DIMENSIONS.items() if name not in words}
+    return {
+        name: next(word for word in each if word.isascii() == (language == "en"))
+        for name, each in words.items()
+        if name != "weekday"
+    }
+
+
+def _build_question(scenario: Scenario, figure: str, part: str = "", name: str = "") -> Question:
+    meaning, word = look_up_figure(figure, scenario), simplify(part)
+    assert meaning is not None
+    if word and word not in _PART_BY_WORD:
+        known = ", ".join(name_parts("en" if f"{figure}{part}".isascii() else "zh").values())
+        raise InputError.at("ask", "no breakdown has this name", word, lazy_format("known: {}", known))
+    part = _PART_BY_WORD.get(word, "")
+    dimension = _DIMENSION_BY_WORD.get(word) or _DIMENSION_BY_WORD.get(part, part)
+    records = RecordQuestion(meaning.measure, meaning.statistic, dimension, None, meaning.is_of_calls)
+    if name:
+        name, kind, is_kind_stated = find_place(name, scenario)
+        part = kind * is_kind_stated
+        records = records._replace(only=(kind, f"{name[:3]}00" if kind == "hour" else name))
+    is_known = meaning.measure and (records.only[0] if records.only else dimension or "month") in DIMENSIONS
+    return Question(
+        meaning.figures,
+        part,
+        name,
+        meaning.is_of_calls,
+        figure_words=figure.strip(),
+        measure=meaning.measure,
+        of_records=records if is_known and records.find_table() else None,
+    )
+
+
+def _add_number(question: Question, words: str) -> Question:
+    """Return a question with a target, which must name its unit unless the figure is a plain number."""
+    number = re.fullmatch(r"([-+]?\d+(?:,\d{3})*(?:\.\d+)?) ?(.*)", words.replace("\N{MINUS SIGN}", "-"))
+    unit = number[2] if number else "?"
+    minutes = next((size for pattern, size in _MINUTES.items() if re.fullmatch(pattern, unit)), None)
+    if not unit and {FIGURES[name].unit for name in question.figures} == {"days"}:
+        minutes = MINUTES_PER_DAY
+    kinds = {"share": "%", "minutes": "time", "days": "time"}
+    kind = "time" if minutes else "" if re.fullmatch(r"[a-z]{3}|points|stars|[元位人件次笔]", unit) else unit
+    figures = tuple(name for name in question.figures if kinds.get(FIGURES[name].unit, "") == kind)
+    if number is None or figures[:1] != question.figures[:1]:
+        example = {"share": "80%", "minutes": "2 min", "days": "5 days"}.get(
+            FIGURES[question.figures[0]].unit, "40"
+        )
+        hint = lazy_format("write a target such as {}, or the name of an option", example)
+        raise InputError.at("ask", "the target is not in the figure's unit", words, hint)
+    return question._replace(figures=figures, target=float(number[1].replace(",", "")) * (minutes or 1))
