@@ -38,8 +38,8 @@ from journeysim.calibration.validation.log_kinds import CleanedRecords
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import StepFunction, get_step_value
 from journeysim.journey.load import build_journey, load_journey
+from journeysim.journey.schema.forms.other_forms import gather_changes
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.recorded_days import build_replay_journey, use_recorded_days, use_typical_days
 from journeysim.journey.yaml.inner_map import (

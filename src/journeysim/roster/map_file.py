@@ -13,13 +13,13 @@ from typing import Any
 from journeysim.errors import InputError
 from journeysim.journey.calendar.days import is_by_day, parse_day_terms
 from journeysim.journey.load import parse_journey
+from journeysim.journey.schema.forms.other_forms import gather_changes
+from journeysim.journey.schema.forms.sketch import to_short_map
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.recorded_days import is_roster_unchanged
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import to_day_keys
-from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.journey.yaml.editor import (
     compose,

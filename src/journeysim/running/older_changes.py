@@ -19,10 +19,10 @@ from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, order_changes
 from journeysim.journey.patching.paths import PathError, locate
 from journeysim.journey.patching.restating import list_omitted_steps
-from journeysim.journey.schema.other_forms import translate_path
+from journeysim.journey.schema.forms.other_forms import translate_path
+from journeysim.journey.schema.forms.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, list_names
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, sort_roster_removals_first
 from journeysim.journey.schema.signs import parse_sign, write_addition
-from journeysim.journey.schema.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, list_names
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.market.settings import expand_branch_names

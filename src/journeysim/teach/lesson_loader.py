@@ -17,8 +17,8 @@ from pydantic import ValidationError
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.examples import resolve_file
 from journeysim.journey.patching.changes import CHANGE_KEYS
+from journeysim.journey.schema.hints.problems import convert_validation_error, make_problem, sort_problems
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import convert_validation_error, make_problem, sort_problems
 from journeysim.journey.yaml.document import Document, FilePosition, Loc, NodePosition, get_nested
 from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import LANGUAGES, Language, MapLanguage, gettext_noop, lazy_format

@@ -12,7 +12,7 @@ from statistics import median, quantiles
 
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.errors import InputError, Problem
-from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.language import join_messages, lazy_format
 from journeysim.running.progress import Progress
 from journeysim.scenario.file_format import DEFAULT_FIRST_DAY

@@ -204,7 +204,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "journey.schema.patches": (
             "Patch REMOVE join_path sort_roster_removals_first split_path to_plain_data"
         ),
-        "journey.schema.problems": (
+        "journey.schema.hints.problems": (
             "UNKNOWN_KEY convert_validation_error describe_requirement format_first_change make_problem "
             "read_referenced_file sort_problems"
         ),
@@ -213,8 +213,8 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         ),
         "journey.schema.servers": "RosterFile StaffGroup StaffMemberId",
         "journey.schema.shift_work": "get_required_break_min to_day_keys",
-        "journey.schema.short_forms": "expand_percentages",
-        "journey.schema.sketch": "to_short_map",
+        "journey.schema.forms.short_forms": "expand_percentages",
+        "journey.schema.forms.sketch": "to_short_map",
         "journey.schema.touchpoints": (
             "BUILT_IN_OUTCOMES Deadline LEAVE Queue RESEARCH_KEYS Touchpoint find_reachable_nodes "
             "find_skippable_touchpoints parse_time_limit to_target_shares"

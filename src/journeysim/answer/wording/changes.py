@@ -23,8 +23,8 @@ from journeysim.answer.wording.settings import (
     split_branch,
 )
 from journeysim.errors import format_inline_value
+from journeysim.journey.schema.forms.sketch import to_short_map
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
 from journeysim.language import _, capitalise, gettext_noop, translate_name, translate_plural
 from journeysim.scenario.changes.typed_changes import find_adjustment

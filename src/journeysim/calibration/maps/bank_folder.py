@@ -19,7 +19,7 @@ from filelock import SoftFileLock, Timeout
 from pydantic import Field, ValidationError
 
 from journeysim.errors import InputError
-from journeysim.journey.schema.problems import convert_validation_error
+from journeysim.journey.schema.hints.problems import convert_validation_error
 from journeysim.journey.yaml.reader import read_document
 from journeysim.journey.yaml.scalars import PositiveDuration, StrictModel
 from journeysim.language import gettext_noop, join_with_commas, lazy_format

@@ -15,9 +15,9 @@ from pydantic import BaseModel
 from journeysim.errors import format_inline_value
 from journeysim.journey.checks.day_texts import format_days_heading
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.forms.sketch import DEFAULT_CV
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import to_day_keys
-from journeysim.journey.schema.sketch import DEFAULT_CV
 from journeysim.journey.yaml.document import Loc, format_loc
 from journeysim.journey.yaml.keys import get_facts
 from journeysim.language import _, gettext_noop, translate_name, translate_plural

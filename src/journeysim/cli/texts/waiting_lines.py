@@ -26,9 +26,9 @@ from journeysim.cli.texts.phrases import (
 from journeysim.cli.texts.step_lines import count_steps, list_kinds
 from journeysim.journey.expected.withdrawals import compute_survival
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.forms.sketch import ENDLESS_PATIENCE_DAYS
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.queue_rules import LastTicket
-from journeysim.journey.schema.sketch import ENDLESS_PATIENCE_DAYS
 from journeysim.journey.schema.touchpoints import LEAVE, Balk, Queue
 from journeysim.language import _, gettext_noop, translate_name
 from journeysim.utils.units import MINUTES_PER_DAY, format_duration, format_time

@@ -9,8 +9,8 @@ from typing import Any
 from journeysim.errors import Problem
 from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.expected.routes import find_all_targets, list_opening_touchpoints
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import LEAVE, SETBACK_KEYS, RoutingRule, find_reachable_nodes
 from journeysim.language import gettext_noop, join_names, lazy_format
 

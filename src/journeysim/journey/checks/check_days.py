@@ -34,8 +34,8 @@ from journeysim.journey.checks.shifts import (
 )
 from journeysim.journey.expected.own_shifts import find_file_queues
 from journeysim.journey.schema.demand import IGNORED_SEGMENT, Appointments, Arrivals, ListedArrivals
+from journeysim.journey.schema.hints.problems import MapChecker, make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.shift_work import Shift, to_day_keys
 from journeysim.journey.schema.touchpoints import Queue, find_skippable_touchpoints

@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping
 
 from journeysim.errors import preview_value
 from journeysim.journey.schema.distributions import FALLBACK_KEY
+from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.yaml.document import Loc
 from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from itertools import product
 
 from journeysim.errors import Problem
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, RoutingRule, RuleCondition
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 

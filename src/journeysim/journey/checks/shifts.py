@@ -14,8 +14,8 @@ from journeysim.journey.expected.own_shifts import (
     is_meant_for_closed_day,
     list_groups_with_own_shifts,
 )
+from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.shift_work import Employee, Shift, build_contract_shifts, to_day_keys
 from journeysim.journey.yaml.document import Loc

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 
 from journeysim.errors import Problem, find_closest_name
+from journeysim.journey.schema.hints.problems import NAME_SEPARATOR, SHORT_EXAMPLES, MapChecker, make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import NAME_SEPARATOR, SHORT_EXAMPLES, MapChecker, make_problem
 from journeysim.journey.yaml.document import get_nested
 from journeysim.language import (
     _,

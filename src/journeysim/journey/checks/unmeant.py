@@ -9,10 +9,10 @@ from typing import Any
 
 from journeysim.errors import Problem
 from journeysim.journey.calendar.days import parse_spans, suggest_daytime
+from journeysim.journey.schema.forms.sketch import ENDLESS_PATIENCE_DAYS
+from journeysim.journey.schema.forms.typed_values import MONEY_KEY, get_last_key, holds_quantity
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.sketch import ENDLESS_PATIENCE_DAYS
-from journeysim.journey.schema.typed_values import MONEY_KEY, get_last_key, holds_quantity
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.typed_text import POINT_IN_THOUSANDS, respell_signs
 from journeysim.language import lazy_format

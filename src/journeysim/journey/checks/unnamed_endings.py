@@ -9,8 +9,8 @@ from journeysim.errors import Problem
 from journeysim.journey.checks.outcomes import flag_needs_reaching_outcomes
 from journeysim.journey.checks.unnamed_exits import format_flow_yaml
 from journeysim.journey.expected.endings import compute_endings
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import LEAVE
 from journeysim.journey.yaml.document import Document, Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format

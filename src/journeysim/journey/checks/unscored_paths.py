@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from journeysim.journey.expected.routes import RuleShare, find_all_targets, iter_rule_shares
 from journeysim.journey.expected.workload import find_arriving_kinds
+from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
-from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint, find_reachable_nodes
 from journeysim.language import gettext_noop, lazy_format
 

@@ -11,8 +11,8 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems
 from journeysim.journey.patching.arithmetic import add_to_new_value
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, to_plain_data
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.signs import write_addition
 from journeysim.journey.yaml.document import Document, FilePosition, Loc, adopt_names, get_entries, get_nested
 from journeysim.journey.yaml.reader import parse_setting_value

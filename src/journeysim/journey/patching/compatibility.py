@@ -7,9 +7,9 @@ from collections.abc import Iterable
 from pydantic import BaseModel
 
 from journeysim.journey.patching import documents
+from journeysim.journey.schema.forms.sketch import complete_map, to_short_map
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.schema.sketch import complete_map, to_short_map
 from journeysim.journey.yaml.document import Document
 
 

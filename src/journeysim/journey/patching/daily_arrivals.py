@@ -22,16 +22,16 @@ from journeysim.journey.patching.arithmetic import (
     scale_value,
 )
 from journeysim.journey.patching.draft import Draft
+from journeysim.journey.schema.forms.sketch import (
+    DAILY_ARRIVALS,
+    HOURLY_ARRIVALS,
+    read_hours,
+)
 from journeysim.journey.schema.patches import (
     REMOVE,
 )
 from journeysim.journey.schema.signs import (
     Adjustment,
-)
-from journeysim.journey.schema.sketch import (
-    DAILY_ARRIVALS,
-    HOURLY_ARRIVALS,
-    read_hours,
 )
 from journeysim.journey.yaml.document import (
     get_entries,

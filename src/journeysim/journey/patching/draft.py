@@ -35,10 +35,10 @@ from journeysim.journey.patching.staff_counts import (
 from journeysim.journey.schema.field_types import (
     get_entry_type,
 )
-from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import (
+from journeysim.journey.schema.forms.other_forms import (
     is_time_range,
 )
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import (
     REMOVE,
     Patch,

@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import Any, NamedTuple
 
 from journeysim.errors import Problem
-from journeysim.journey.schema.other_forms import translate_path
+from journeysim.journey.schema.forms.other_forms import translate_path
 from journeysim.journey.schema.patches import REMOVE, Patch, sort_roster_removals_first
 from journeysim.journey.yaml.document import Document, get_entries, get_nested
 

@@ -12,6 +12,7 @@ from journeysim.errors import InputError
 from journeysim.journey.calendar.days import REFERENCE_WEEK
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.schema.demand import Arrivals
+from journeysim.journey.schema.forms.sketch import complete_map
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import (
     REMOVE,
@@ -25,7 +26,6 @@ from journeysim.journey.schema.recorded_days import (
     use_typical_days,
 )
 from journeysim.journey.schema.signs import parse_staff_delta
-from journeysim.journey.schema.sketch import complete_map
 from journeysim.journey.yaml.document import Document, get_nested
 
 _SHARE_DRIFT_TOLERANCE = 0.05

@@ -13,11 +13,11 @@ from journeysim.journey.schema.field_types import (
     get_entry_type,
     get_type_fields,
 )
-from journeysim.journey.schema.other_forms import (
+from journeysim.journey.schema.forms.other_forms import (
     ONLY_RULE,
     is_time_range,
 )
-from journeysim.journey.schema.sketch import (
+from journeysim.journey.schema.forms.sketch import (
     DAILY_ARRIVALS,
     HOURLY_ARRIVALS,
 )

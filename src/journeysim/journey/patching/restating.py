@@ -27,6 +27,10 @@ from journeysim.journey.schema.distributions import (
 from journeysim.journey.schema.field_types import (
     find_model,
 )
+from journeysim.journey.schema.forms.sketch import (
+    ENDLESS_PATIENCE_DAYS,
+    list_names,
+)
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import (
     REMOVE,
@@ -34,10 +38,6 @@ from journeysim.journey.schema.patches import (
 from journeysim.journey.schema.signs import (
     Adjustment,
     is_single_duration,
-)
-from journeysim.journey.schema.sketch import (
-    ENDLESS_PATIENCE_DAYS,
-    list_names,
 )
 from journeysim.journey.yaml.document import (
     Loc,

@@ -13,11 +13,11 @@ from journeysim.journey.patching.changes import build_patches
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, EditLog, list_spellings, order_changes, was_replaced
 from journeysim.journey.patching.maps import carry_recorded_days, drop_orphaned_measurements
+from journeysim.journey.schema.forms.short_forms import expand_percentages
+from journeysim.journey.schema.forms.sketch import complete_map, to_short_map
+from journeysim.journey.schema.forms.typed_values import respell_patch
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.schema.short_forms import expand_percentages
-from journeysim.journey.schema.sketch import complete_map, to_short_map
-from journeysim.journey.schema.typed_values import respell_patch
 from journeysim.journey.yaml.document import Document, FilePosition, get_nested, overlaps_any
 
 

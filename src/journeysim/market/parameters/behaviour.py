@@ -20,7 +20,7 @@ from pydantic.fields import FieldInfo
 from journeysim.errors import Problem, preview_value
 from journeysim.experience.parameters import ExperienceRules, Score
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
-from journeysim.journey.schema.problems import describe_requirement, make_problem
+from journeysim.journey.schema.hints.problems import describe_requirement, make_problem
 from journeysim.journey.yaml.document import Document, Loc, format_loc, get_nested, overlaps_any
 from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (

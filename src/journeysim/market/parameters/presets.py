@@ -23,18 +23,18 @@ from pydantic.fields import FieldInfo
 from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.journey.patching.changes import read_patches
 from journeysim.journey.patching.documents import apply_patches
-from journeysim.journey.schema.json_schema import to_json_schema
-from journeysim.journey.schema.mends import UnknownKey
-from journeysim.journey.schema.patches import Patch
-from journeysim.journey.schema.problems import (
+from journeysim.journey.schema.forms.short_forms import expand_percentages
+from journeysim.journey.schema.forms.typed_values import respell_values
+from journeysim.journey.schema.hints.mends import UnknownKey
+from journeysim.journey.schema.hints.problems import (
     convert_validation_error,
     format_first_change,
     make_problem,
     read_referenced_file,
     sort_problems,
 )
-from journeysim.journey.schema.short_forms import expand_percentages
-from journeysim.journey.schema.typed_values import respell_values
+from journeysim.journey.schema.json_schema import to_json_schema
+from journeysim.journey.schema.patches import Patch
 from journeysim.journey.yaml.document import Document, Loc, adopt_names, format_loc, get_nested
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.scalars import format_map_duration, parse_duration

@@ -9,9 +9,9 @@ from typing import Any
 from journeysim.journey.checks.delays import is_timed_delay
 from journeysim.journey.patching.edits import Edit, get_targets, look_up
 from journeysim.journey.patching.restating import list_omitted_steps
+from journeysim.journey.schema.forms.sketch import list_names
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.signs import is_single_duration, is_whole_rule
-from journeysim.journey.schema.sketch import list_names
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, RoutingRule
 from journeysim.journey.yaml.document import Loc, get_entries, get_nested
 from journeysim.journey.yaml.scalars import as_calendar_days, parse_duration

@@ -21,10 +21,10 @@ from journeysim.journey.patching.arithmetic import scale_value
 from journeysim.journey.patching.edits import get_targets
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import find_model
+from journeysim.journey.schema.forms.sketch import DAILY_ARRIVALS, DEFAULT_CV, HOURLY_ARRIVALS
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.signs import parse_sign
-from journeysim.journey.schema.sketch import DAILY_ARRIVALS, DEFAULT_CV, HOURLY_ARRIVALS
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, SETBACK_KEYS, replace_working_days
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
 from journeysim.journey.yaml.keys import get_model_fields

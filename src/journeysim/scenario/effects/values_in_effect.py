@@ -19,10 +19,10 @@ from journeysim.journey.patching.paths import PathError, can_differ_by_day, loca
 from journeysim.journey.patching.resizing import WrittenDistribution
 from journeysim.journey.patching.restating import restate_change
 from journeysim.journey.schema.field_types import find_model
+from journeysim.journey.schema.forms.other_forms import translate_path, write_out_rule
+from journeysim.journey.schema.forms.short_forms import expand_percentages
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import translate_path, write_out_rule
 from journeysim.journey.schema.patches import join_path, split_path
-from journeysim.journey.schema.short_forms import expand_percentages
 from journeysim.journey.schema.signs import Adjustment
 from journeysim.journey.schema.touchpoints import LEAVE, ROUTE_KEYS, RoutingRule
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested

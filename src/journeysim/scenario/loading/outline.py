@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from journeysim.errors import Problem
 from journeysim.journey.load import lacks_scenario_name, name_scenario
-from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.language import join_with_commas, lazy_format
 from journeysim.scenario.file_format import ScenarioFile

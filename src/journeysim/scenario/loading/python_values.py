@@ -12,9 +12,9 @@ from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.errors import InputError, preview_value
 from journeysim.journey.load import require_unedited
 from journeysim.journey.patching.changes import build_patches
+from journeysim.journey.schema.forms.sketch import to_short_map
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch, to_plain_data
-from journeysim.journey.schema.sketch import to_short_map
 from journeysim.journey.yaml.document import Document
 from journeysim.journey.yaml.scalars import MAX_COUNT
 from journeysim.language import lazy_format

@@ -9,8 +9,8 @@ from typing import Any
 
 from journeysim.catalogue.word_of_mouth_models import MODELS
 from journeysim.errors import InputError, Problem, raise_if_problems
+from journeysim.journey.schema.forms.typed_values import respell_values
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.typed_values import respell_values
 from journeysim.journey.yaml.document import Document, FilePosition, NodePosition, adopt_names
 from journeysim.language import lazy_format
 from journeysim.scenario.changes.shared_changes import (

@@ -27,13 +27,13 @@ from journeysim.journey.patching.changes import (
     to_change_entry,
 )
 from journeysim.journey.patching.documents import apply_patches
+from journeysim.journey.schema.forms.other_forms import gather_changes
+from journeysim.journey.schema.forms.sketch import to_short_map
+from journeysim.journey.schema.forms.typed_values import respell_patch, respell_values
+from journeysim.journey.schema.hints.problems import UNKNOWN_KEY, make_problem, sort_problems
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import REMOVE, Patch
-from journeysim.journey.schema.problems import UNKNOWN_KEY, make_problem, sort_problems
 from journeysim.journey.schema.recorded_days import use_typical_days
-from journeysim.journey.schema.sketch import to_short_map
-from journeysim.journey.schema.typed_values import respell_patch, respell_values
 from journeysim.journey.schema.wording import warn_of_unused_labels
 from journeysim.journey.yaml.document import Document, Loc, WriterVersion, adopt_names, get_nested
 from journeysim.journey.yaml.key_names import to_current_path

@@ -30,14 +30,14 @@ from journeysim.journey.patching.maps import (
     reassign_recorded_needs,
 )
 from journeysim.journey.patching.route import find_earlier_faults, load_changed_map
-from journeysim.journey.schema.branch_hints import means_closure, suggest_branch_change
+from journeysim.journey.schema.forms.other_forms import gather_changes
+from journeysim.journey.schema.forms.sketch import complete_map, to_short_map
+from journeysim.journey.schema.forms.typed_values import respell_values
+from journeysim.journey.schema.hints.branch_hints import means_closure, suggest_branch_change
+from journeysim.journey.schema.hints.problems import format_first_change, make_problem, read_referenced_file
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import gather_changes
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path
-from journeysim.journey.schema.problems import format_first_change, make_problem, read_referenced_file
 from journeysim.journey.schema.recorded_days import has_recorded_days, use_recorded_days, use_typical_days
-from journeysim.journey.schema.sketch import complete_map, to_short_map
-from journeysim.journey.schema.typed_values import respell_values
 from journeysim.journey.yaml.document import Document, FilePosition, Loc, get_entries, get_nested
 from journeysim.journey.yaml.inner_map import (
     has_inner_map,

@@ -19,10 +19,10 @@ from journeysim.journey.expected.closed_dates import mark_closed_dates
 from journeysim.journey.load import mend_keys, validate_leniently
 from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, was_replaced
-from journeysim.journey.schema.branch_hints import suggest_for_entry
+from journeysim.journey.schema.hints.branch_hints import suggest_for_entry
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
 from journeysim.journey.yaml.document import (
     Document,

@@ -10,8 +10,8 @@ from functools import cached_property
 import numpy as np
 
 from journeysim.errors import Problem, suggest_name
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
 from journeysim.journey.yaml.document import Document, Loc
 from journeysim.language import join_names, lazy_format
 from journeysim.market.network.edge_list import EdgeList

@@ -14,8 +14,8 @@ from typing import Any
 
 from journeysim.errors import InputError, Problem
 from journeysim.journey.patching.changes import parse_setting, read_removals
+from journeysim.journey.schema.hints.problems import make_problem, sort_problems
 from journeysim.journey.schema.patches import REMOVE, Patch
-from journeysim.journey.schema.problems import make_problem, sort_problems
 from journeysim.journey.yaml.document import Document, Loc, get_nested
 from journeysim.language import LazyMessage, join_names, lazy_format
 from journeysim.scenario.changes.shared_changes import (

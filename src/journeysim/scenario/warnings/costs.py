@@ -11,7 +11,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.errors import Problem
-from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.document import Document
 from journeysim.language import gettext_noop, lazy_format

@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 from journeysim.errors import Problem
 from journeysim.journey.calendar.days import OpeningHours, get_day_keys, get_step_value, get_value_for_date
 from journeysim.journey.checks.day_texts import describe_weekdays, format_weekdays_key
+from journeysim.journey.schema.forms.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS
 from journeysim.journey.yaml.document import Document, Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.scenario.changes.hint_lines import format_lines, format_path

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from statistics import fmean
 
 from journeysim.errors import Problem
-from journeysim.journey.schema.problems import make_problem
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.yaml.document import Document
 from journeysim.language import lazy_format
 from journeysim.market.parameters.state_schema import CustomerState

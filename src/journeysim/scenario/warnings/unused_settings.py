@@ -12,9 +12,9 @@ from typing import Any
 
 from journeysim.errors import Problem
 from journeysim.examples import SHIPPED_DIR
+from journeysim.journey.schema.forms.sketch import complete_map
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.sketch import complete_map
 from journeysim.journey.schema.touchpoints import SETBACK_KEYS
 from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.journey.yaml.reader import read_document

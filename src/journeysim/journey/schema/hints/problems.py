@@ -31,8 +31,8 @@ from journeysim.journey.schema.field_types import (
     get_type_fields,
     strip_union_tags,
 )
-from journeysim.journey.schema.key_hints import EXIT_WORDS, find_intended_key
-from journeysim.journey.schema.mends import (
+from journeysim.journey.schema.hints.key_hints import EXIT_WORDS, find_intended_key
+from journeysim.journey.schema.hints.mends import (
     UnknownKey,
     build_parallel_hint,
     build_working_days_hint,

@@ -20,14 +20,14 @@ from pydantic.fields import FieldInfo
 from journeysim.errors import MAX_LISTED_NAMES, find_misspelt_name, format_inline_value
 from journeysim.journey.calendar.days import parse_span
 from journeysim.journey.schema.bounds import get_annotated_type
-from journeysim.journey.schema.branch_hints import suggest_branch_change
 from journeysim.journey.schema.field_types import (
     find_model,
     find_type,
     get_entry_type,
     get_type_fields,
 )
-from journeysim.journey.schema.key_hints import (
+from journeysim.journey.schema.hints.branch_hints import suggest_branch_change
+from journeysim.journey.schema.hints.key_hints import (
     KEY_ADVICE,
     NAMESAKES,
     SHORT_WORD_LENGTH,

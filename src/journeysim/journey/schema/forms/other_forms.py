@@ -34,10 +34,10 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import (
     find_model,
 )
-from journeysim.journey.schema.key_hints import is_change_path
+from journeysim.journey.schema.forms.rewriter import MapRewriter
+from journeysim.journey.schema.hints.key_hints import is_change_path
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import make_problem
-from journeysim.journey.schema.rewriter import MapRewriter
 from journeysim.journey.schema.signs import parse_sign
 from journeysim.journey.schema.touchpoints import LEAVE, ROUTE_KEYS, SETBACK_KEYS, RoutingRule
 from journeysim.journey.yaml.document import (

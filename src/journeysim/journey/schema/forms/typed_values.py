@@ -18,8 +18,8 @@ from journeysim.journey.calendar.days import Hours
 from journeysim.journey.schema.demand import Arrivals, LatenessDistribution
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.field_types import get_entry_type, get_type_fields
+from journeysim.journey.schema.forms.other_forms import ARRIVAL_RATE
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import ARRIVAL_RATE
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import Queue, RoutingRule, Touchpoint

@@ -27,8 +27,7 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.schema.demand import LatenessDistribution, PerDay
 from journeysim.journey.schema.distributions import FALLBACK_KEY, MAX_COMPONENTS, Distribution
 from journeysim.journey.schema.field_types import find_model
-from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.other_forms import (
+from journeysim.journey.schema.forms.other_forms import (
     ARRIVAL_RATE,
     DAILY,
     OWN_QUEUE,
@@ -36,6 +35,7 @@ from journeysim.journey.schema.other_forms import (
     is_rule_key,
     read_arrival_number,
 )
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import LEAVE, RESEARCH_KEYS, ROUTE_KEYS, RoutingRule, Touchpoint
 from journeysim.journey.yaml.document import Document, Implied, Loc, get_entries, get_nested, with_nested

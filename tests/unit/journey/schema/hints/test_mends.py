@@ -9,7 +9,7 @@ import journeysim
 from journeysim.errors import InputError
 from journeysim.journey import Journey, get_nested, parse_document
 from journeysim.journey.schema.field_types import find_model
-from journeysim.journey.schema.key_hints import KEY_ADVICE, means
+from journeysim.journey.schema.hints.key_hints import KEY_ADVICE, means
 from journeysim.journey.yaml.document import with_nested
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.scenario.loading.scenario_loader import parse_scenario
