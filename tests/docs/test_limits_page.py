@@ -81,7 +81,7 @@ CONSTANTS = {
     "Offline `explore` page, kB": ("explore.offline.MAX_OFFLINE_BYTES", 1000),
     "Slider settings in that page": "explore.offline._MAX_SETTINGS",
     "Steps on a slide": "report.drawing.slide.content.MAX_STEPS",
-    "Visits in a drawing": "report.drawing.sample._MAX_VISITS",
+    "Visits in a drawing": "report.drawing.counting.sample._MAX_VISITS",
     "Types in a fitted calling ratio": "calibration.estimation.calling_ratio._MAX_TYPES",
     "Consecutive calls in that ratio": "calibration.estimation.calling_ratio._MAX_RUN",
     "Rows that Excel opens": "report.exports._MAX_EXCEL_ROWS",

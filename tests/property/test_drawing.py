@@ -15,8 +15,8 @@ from tests.support.pages.drawings import contents, find_overlaps
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey
 from journeysim.report.drawing import build_drawing_content
-from journeysim.report.drawing.content import DrawingContent
-from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.content import DrawingContent
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.shapes import TextBlock
 

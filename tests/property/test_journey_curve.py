@@ -17,9 +17,9 @@ from tests.support.case_maps import draw_case_map, draw_setbacks
 from tests.support.pages.slides import check_layout, list_levels, list_texts
 
 import journeysim
-from journeysim.report.drawing.falls import select_cohort, sum_changes
+from journeysim.report.drawing.counting.falls import select_cohort, sum_changes
+from journeysim.report.drawing.counting.tally import PART_KINDS, split_into_parts
 from journeysim.report.drawing.slide import build_slide, lay_out_slide
-from journeysim.report.drawing.tally import PART_KINDS, split_into_parts
 
 pytestmark = [
     pytest.mark.slow,

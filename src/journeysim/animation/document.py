@@ -31,14 +31,14 @@ from journeysim.errors import InputError, suggest_name
 from journeysim.language import Language, _, get_language, join_sentences, lazy_format, use_language
 from journeysim.pages.assembly import assemble_page
 from journeysim.report.drawing import build_slide, choose_options
-from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
-from journeysim.report.drawing.sample import (
+from journeysim.report.drawing.counting.sample import (
     choose_drawn_run,
     describe_replay,
     get_drawn_branch,
     select_largest_branch,
 )
-from journeysim.report.drawing.saved_steps import WITHDRAWN
+from journeysim.report.drawing.counting.saved_steps import WITHDRAWN
+from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.flow import classify_cause
 from journeysim.scenario.scenario import Scenario, resolve_option_name

@@ -12,7 +12,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.experience.visits import SATISFIED_THRESHOLD
-from journeysim.report.drawing.saved_steps import CASE
+from journeysim.report.drawing.counting.saved_steps import CASE
 from journeysim.utils.units import FloatArray
 
 _MAX_CASES, _MAX_STAYS = 3_000, 30_000

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.language import _
+from journeysim.report.drawing.counting.tally import Part
 from journeysim.report.drawing.curve import TAB_FILL, WHITE
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
@@ -26,7 +27,6 @@ from journeysim.report.drawing.slide.grid import DARK, LIGHT, name_stop, share_w
 from journeysim.report.drawing.slide.headings import lay_out_headings
 from journeysim.report.drawing.slide.icons import build_icon
 from journeysim.report.drawing.slide.stops import Stop
-from journeysim.report.drawing.tally import Part
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _WIDTH, _HEIGHT = 10.4, 5.85

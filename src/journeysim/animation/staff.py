@@ -12,10 +12,10 @@ import polars as pl
 from journeysim.animation.sample import Sample
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.language import _, join_with_commas
+from journeysim.report.drawing.counting.sample import get_drawn_branch
+from journeysim.report.drawing.counting.tally import Tally
 from journeysim.report.drawing.formats import format_heading
-from journeysim.report.drawing.sample import get_drawn_branch
 from journeysim.report.drawing.slide import SlideContent
-from journeysim.report.drawing.tally import Tally
 from journeysim.scenario.scenario import Scenario
 
 

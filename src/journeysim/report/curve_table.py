@@ -12,8 +12,13 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.tables.by_name import CURVE_TABLE
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, use_language, without_labels
-from journeysim.report.drawing.figures import describe_curve, state_worst_point
-from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, has_case_sample, sample_cases
+from journeysim.report.drawing.counting.figures import describe_curve, state_worst_point
+from journeysim.report.drawing.counting.sample import (
+    choose_drawn_run,
+    describe_replay,
+    has_case_sample,
+    sample_cases,
+)
 from journeysim.report.drawing.slide import SlideContent, build_slide
 from journeysim.report.drawing.slide.stops import Stretch
 from journeysim.scenario.scenario import Option

@@ -8,13 +8,14 @@ from itertools import pairwise
 import numpy as np
 from hypothesis import strategies as st
 
-from journeysim.report.drawing.content import (
+from journeysim.report.drawing.blueprint.content import (
     CardStaffGroup,
     DrawingContent,
     SimulatedTouchpoint,
     TouchpointCard,
 )
-from journeysim.report.drawing.levels import CurveStretch, SatisfactionCurve, Slot
+from journeysim.report.drawing.blueprint.levels import CurveStretch, SatisfactionCurve, Slot
+from journeysim.report.drawing.counting.tally import PART_KINDS, Part
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, RouteKind
 from journeysim.report.drawing.shapes import (
     NOTE_KINDS,
@@ -27,7 +28,6 @@ from journeysim.report.drawing.shapes import (
     StrokeKind,
     TextBlock,
 )
-from journeysim.report.drawing.tally import PART_KINDS, Part
 from journeysim.statistics import Estimate
 
 ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)

@@ -20,7 +20,7 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.finished_run import run
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.errors import InputError
-from journeysim.report.drawing.content import build_drawing_content
+from journeysim.report.drawing.blueprint.content import build_drawing_content
 from journeysim.scenario.scenario import Scenario
 from journeysim.search.branches import BranchGains, BranchRanking, rank_branches
 from journeysim.statistics import Estimate

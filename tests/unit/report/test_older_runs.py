@@ -18,8 +18,9 @@ from tests.support.pages.slides import check_counts
 import journeysim
 from journeysim.answer.records import replaying
 from journeysim.report import draw_journey, report_html, story_spread
-from journeysim.report.drawing import build_slide, sample
-from journeysim.report.drawing.content import build_drawing_content
+from journeysim.report.drawing import build_slide
+from journeysim.report.drawing.blueprint.content import build_drawing_content
+from journeysim.report.drawing.counting import sample
 
 pytestmark = pytest.mark.usefixtures("without_long_horizon")
 

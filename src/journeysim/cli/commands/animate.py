@@ -57,7 +57,7 @@ def animate(
     from journeysim.cli.web_pages import bind_server, save_page, serve_in_browser
     from journeysim.errors import InputError
     from journeysim.pages.server import PageServer
-    from journeysim.report.drawing.sample import describe_replay
+    from journeysim.report.drawing.counting.sample import describe_replay
     from journeysim.report.town.story import check_town
     from journeysim.running.execution import Execution
     from journeysim.utils.files import check_writable_file

@@ -130,7 +130,7 @@ def _format_blocks(above: Sequence[str], tables: Sequence[DataTable], earlier: s
 def _build_tables(run: Run, names: Iterable[str]) -> Iterator[DataTable]:
     for name in names:
         if name == "touchpoints":
-            from journeysim.report.drawing.figures import add_worst_point  # slow import
+            from journeysim.report.drawing.counting.figures import add_worst_point  # slow import
 
             yield from (add_worst_point(run, table) for table in RESULT_TABLES[name].format(run))
         elif name == CURVE_TABLE:

@@ -1,22 +1,18 @@
-"""Two drawings of a journey: the diagram of the whole map (the blueprint), and the `slide` of one need.
+"""Two drawings of a journey: the `blueprint` of the whole map, and the `slide` of one need.
 
-Both take their `figures` from the run's record of cases: `sample` obtains it, and `tally` counts it. They
-also share the emotion `curve`. `departures` makes the diagram's counts add up.
-
-For the diagram, `content` collects what to show: the expected flows from `planned`, the simulated `results`
-and the `changes` between two options, and the `levels` of the curve. `setbacks` words the routes of those who
-fail or go unserved. `rows`, `lanes`, `emotion` and `layout` position everything.
+Both take their figures from `counting`, or without a run from the `planned` flows. They also share the
+emotion `curve`, and the `changes` between two options.
 
 Both layouts consist of `shapes`, which are plain data measured in inches. Only `paint` draws with matplotlib,
 so tests can check a layout for overlaps directly. Graphviz is not used, because it needs a separate
 installation and does not support lanes. `pictures` holds the entry points.
 """
 
+from journeysim.report.drawing.blueprint.content import build_drawing_content
+from journeysim.report.drawing.blueprint.golden import SavedGoldenPoint, read_golden_point
 from journeysim.report.drawing.changes import choose_options
-from journeysim.report.drawing.content import build_drawing_content
-from journeysim.report.drawing.golden import SavedGoldenPoint, read_golden_point
+from journeysim.report.drawing.counting.sample import select_largest_branch
 from journeysim.report.drawing.pictures import draw_journey, draw_persona, save_drawing
-from journeysim.report.drawing.sample import select_largest_branch
 from journeysim.report.drawing.slide import build_slide, parse_persona
 
 __all__ = [

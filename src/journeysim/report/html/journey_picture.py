@@ -9,8 +9,8 @@ from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.run_result import Run
 from journeysim.errors import InputError
 from journeysim.language import _, capitalise, translate_name
+from journeysim.report.drawing.counting.sample import describe_replay
 from journeysim.report.drawing.paint import paint_drawing
-from journeysim.report.drawing.sample import describe_replay
 from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
 from journeysim.report.sheet import encode_svg
 from journeysim.utils.text_tables import DataTable

@@ -23,7 +23,7 @@ from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.yaml.document import get_nested
 from journeysim.language import _, get_language, translate_lazy, translate_name
 from journeysim.market.parameters.presets import BehaviourParameter
-from journeysim.report.drawing.sample import has_case_sample
+from journeysim.report.drawing.counting.sample import has_case_sample
 from journeysim.scenario.effects.sampled_parameters import list_central_parameters, list_sampled_parameters
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.text_tables import DataTable

@@ -17,7 +17,7 @@ import journeysim
 from journeysim.errors import StoppedEarly
 from journeysim.journey import parse_journey
 from journeysim.report import notebook_html
-from journeysim.report.drawing import sample
+from journeysim.report.drawing.counting import sample
 from journeysim.report.html import notebook
 from journeysim.report.html.journey_picture import render_journey_picture
 from journeysim.scenario.loading.scenario_loader import parse_scenario

@@ -13,6 +13,8 @@ import numpy as np
 from journeysim.answer.tables.flow_rounding import Loss, Station, round_flow
 from journeysim.branch.model.funnel import format_unserved_cause
 from journeysim.language import _, gettext_noop
+from journeysim.report.drawing.counting.saved_steps import OTHER, WITHDRAWN
+from journeysim.report.drawing.counting.tally import Part, Tally
 from journeysim.report.drawing.formats import (
     ShownValue,
     build_shown_value,
@@ -20,8 +22,6 @@ from journeysim.report.drawing.formats import (
     format_per_hundred,
 )
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.report.drawing.saved_steps import OTHER, WITHDRAWN
-from journeysim.report.drawing.tally import Part, Tally
 
 EndingKind = Literal["finished", "gave_up", "lost"]
 ExitKey = tuple[EndingKind, str]

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from journeysim.journey.checks.conversations import number_conversations
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_name
+from journeysim.report.drawing.counting.tally import Part
 from journeysim.report.drawing.curve import RESEARCH_COLOUR, build_face, classify_share
 from journeysim.report.drawing.formats import format_display_name, format_heading, format_research
 from journeysim.report.drawing.shapes import (
@@ -26,7 +27,6 @@ from journeysim.report.drawing.slide.content import Column
 from journeysim.report.drawing.slide.grid import GUTTER, LIGHT, MARGIN, RULE, WIDTH, share_width
 from journeysim.report.drawing.slide.pages import Frame, Page, lay_out_pages, surround_curve, title_curve
 from journeysim.report.drawing.slide.stops import Stop, Stretch, choose_icon
-from journeysim.report.drawing.tally import Part
 
 _LOWEST, _HIGHEST = 1, 5
 _FACE, _INSET = 0.32, 0.45

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 import numpy as np
 
 from journeysim.language import _
+from journeysim.report.drawing.counting.tally import MIN_FALL
 from journeysim.report.drawing.formats import ShownValue
 from journeysim.report.drawing.shapes import (
     TONE_INKS,
@@ -37,7 +38,6 @@ from journeysim.report.drawing.slide.labels import (
 from journeysim.report.drawing.slide.satisfaction import split_stop
 from journeysim.report.drawing.slide.stops import Stop
 from journeysim.report.drawing.slide.story import SlideContent
-from journeysim.report.drawing.tally import MIN_FALL
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
 _BACK_OFFICE_SIZE = 9

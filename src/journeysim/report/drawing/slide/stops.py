@@ -9,10 +9,10 @@ import numpy as np
 
 from journeysim.journey.schema.model import PHONE_CHANNELS, Journey
 from journeysim.language import _
-from journeysim.report.drawing.figures import JourneyFigures
+from journeysim.report.drawing.counting.figures import JourneyFigures
+from journeysim.report.drawing.counting.tally import MIN_FALL, Part, Tally, find_steepest
 from journeysim.report.drawing.formats import format_per_hundred
 from journeysim.report.drawing.slide.content import Band, Cell, Column
-from journeysim.report.drawing.tally import MIN_FALL, Part, Tally, find_steepest
 from journeysim.utils.tones import WORSE, Tone
 
 

@@ -12,8 +12,8 @@ from tests.support.pages.drawings import find_overlaps
 
 from journeysim import run
 from journeysim.report.drawing import build_drawing_content, save_drawing
-from journeysim.report.drawing.layout import lay_out_drawing
-from journeysim.report.drawing.rows import split_into_rows
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.rows import split_into_rows
 from journeysim.report.drawing.shapes import Panel, PanelKind, Polyline, StrokeKind, TextBlock
 
 SCREEN_INCHES = 1280 / 96

@@ -24,8 +24,12 @@ from journeysim.language import (
     translate_name,
     translate_plural,
 )
+from journeysim.report.drawing.blueprint.guesses import GUESS_MARK, Guesses
+from journeysim.report.drawing.blueprint.levels import SatisfactionCurve, build_curve, is_out_of_order
+from journeysim.report.drawing.blueprint.results import BarScales, compute_bar_scales, measure_touchpoints
+from journeysim.report.drawing.blueprint.setbacks import describe_unserved
 from journeysim.report.drawing.changes import Change, OptionFacts, list_changes
-from journeysim.report.drawing.figures import (
+from journeysim.report.drawing.counting.figures import (
     JourneyFigures,
     describe_curve,
     describe_repeat_effort,
@@ -33,6 +37,13 @@ from journeysim.report.drawing.figures import (
     measure_main_journey,
     state_worst_point,
 )
+from journeysim.report.drawing.counting.sample import (
+    choose_drawn_run,
+    describe_replay,
+    has_case_sample,
+    sample_cases,
+)
+from journeysim.report.drawing.counting.tally import Part, Tally
 from journeysim.report.drawing.formats import (
     format_display_name,
     format_duration,
@@ -41,15 +52,9 @@ from journeysim.report.drawing.formats import (
     format_research,
     format_staff_count,
 )
-from journeysim.report.drawing.guesses import GUESS_MARK, Guesses
-from journeysim.report.drawing.levels import SatisfactionCurve, build_curve, is_out_of_order
 from journeysim.report.drawing.money import describe_money
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, compute_planned_flows
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.report.drawing.results import BarScales, compute_bar_scales, measure_touchpoints
-from journeysim.report.drawing.sample import choose_drawn_run, describe_replay, has_case_sample, sample_cases
-from journeysim.report.drawing.setbacks import describe_unserved
-from journeysim.report.drawing.tally import Part, Tally
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option, Scenario
 from journeysim.statistics import Estimate, estimate_mean
 

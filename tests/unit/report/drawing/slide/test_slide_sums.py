@@ -10,8 +10,8 @@ from tests.support.printed import format_run_tables
 
 from journeysim import load_journey, run
 from journeysim.report.drawing import build_drawing_content, build_slide
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.formats import format_per_hundred, format_score
-from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.slide import lay_out_slide
 from journeysim.report.html.journey_picture import render_journey_picture
 

@@ -12,9 +12,9 @@ from tests.support.pages.slides import check_counts, check_layout, list_texts
 from journeysim import run
 from journeysim.answer.recommendation import describe_bottlenecks
 from journeysim.report.drawing import build_drawing_content, build_slide
-from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
+from journeysim.report.drawing.counting.tally import Part
 from journeysim.report.drawing.slide import lay_out_slide
-from journeysim.report.drawing.tally import Part
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")]
 

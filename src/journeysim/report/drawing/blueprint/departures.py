@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 
 from journeysim.market.dynamics.people import apportion
-from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
+from journeysim.report.drawing.blueprint.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
 from journeysim.report.drawing.planned import DrawnRoute
 
 _UNDER_ONE_PERCENT = 0.004

@@ -12,7 +12,7 @@ from journeysim.answer.tables.by_name import list_table_names
 from journeysim.cli.texts.tables import TableRequest
 from journeysim.errors import InputError
 from journeysim.report import curve_table, export, notebook_html
-from journeysim.report.drawing import sample
+from journeysim.report.drawing.counting import sample
 from journeysim.report.drawing.slide import build_slide, can_draw_slide
 
 pytestmark = [

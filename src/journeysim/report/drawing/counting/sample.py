@@ -16,7 +16,7 @@ from journeysim.branch.model.day_plan import list_open_days
 from journeysim.branch.model.plan import compile_map
 from journeysim.language import _
 from journeysim.market.settings import MarketBranch
-from journeysim.report.drawing.saved_steps import convert_steps_to_ledger
+from journeysim.report.drawing.counting.saved_steps import convert_steps_to_ledger
 from journeysim.running.execution import Execution
 from journeysim.running.reuse import Reuse
 from journeysim.scenario.scenario import Option, Scenario

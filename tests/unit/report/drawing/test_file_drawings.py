@@ -7,7 +7,7 @@ from tests.support.back_office import HIRE, make_claims
 from tests.support.pages.slides import check_layout
 
 from journeysim import run, what_if
-from journeysim.report.drawing.content import build_drawing_content
+from journeysim.report.drawing.blueprint.content import build_drawing_content
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows
 from journeysim.report.drawing.slide import build_slide
 

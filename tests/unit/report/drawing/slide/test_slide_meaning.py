@@ -13,10 +13,10 @@ from journeysim import load_journey, run
 from journeysim.answer.metric_columns import format_estimate
 from journeysim.catalogue.metric_table import METRICS
 from journeysim.report.drawing import build_drawing_content, build_slide, draw_persona
-from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
+from journeysim.report.drawing.counting.tally import Part
 from journeysim.report.drawing.shapes import Outline, TextBlock
 from journeysim.report.drawing.slide import lay_out_slide
-from journeysim.report.drawing.tally import Part
 from journeysim.report.html.journey_picture import render_journey_picture
 from journeysim.statistics import Estimate
 from journeysim.utils.tones import BETTER, OPTION_COLOUR, WORSE
@@ -273,7 +273,9 @@ def test_a_pleasant_last_step_is_not_blamed_for_the_effort_of_coming_back(saved_
     )
     result = run(journey, days=30, replications=3, jobs=1, steps=saved_steps)
     if saved_steps:
-        monkeypatch.setattr("journeysim.report.drawing.sample.is_of_earlier_version", lambda _run: True)
+        monkeypatch.setattr(
+            "journeysim.report.drawing.counting.sample.is_of_earlier_version", lambda _run: True
+        )
     content = build_slide(result)
     tally, payout = content.figures.tallies[0], Part("step", "payout")
     assert max(tally.parts, key=tally.count_worn_out) == payout

@@ -24,12 +24,12 @@ from journeysim.journey.checks.unscored_paths import find_notices
 from journeysim.journey.expected.routes import iter_rule_shares
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS
+from journeysim.report.drawing.counting.falls import add_earlier_cases, count_falls, has_scores_so_far
+from journeysim.report.drawing.counting.sample import CaseSample
+from journeysim.report.drawing.counting.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
 from journeysim.report.drawing.curve import Mood, classify_mean
-from journeysim.report.drawing.falls import add_earlier_cases, count_falls, has_scores_so_far
 from journeysim.report.drawing.planned import name_delay
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.report.drawing.sample import CaseSample
-from journeysim.report.drawing.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
 from journeysim.scenario.scenario import Option
 from journeysim.statistics import Samples
 

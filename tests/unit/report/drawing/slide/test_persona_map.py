@@ -24,9 +24,9 @@ from journeysim.report.drawing import (
     draw_persona,
     save_drawing,
 )
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.changes import Change
 from journeysim.report.drawing.formats import build_shown_value, format_dissatisfied, format_duration
-from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.report.drawing.shapes import Panel, PanelKind, TextBlock, TextRole
 from journeysim.report.drawing.slide import build_slide, can_draw_slide

@@ -9,8 +9,8 @@ from tests.support.pages.slides import list_texts
 
 from journeysim import load_journey, run
 from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.curve import RESEARCH_COLOUR
-from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.shapes import Icon, IconKind, Outline
 
 PERMIT = {

@@ -12,10 +12,10 @@ from journeysim.errors import InputError
 from journeysim.language import use_language
 from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.rows import TrackChannel, plan_routing
 from journeysim.report.drawing.formats import format_duration, format_mean_count, format_score, format_share
-from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
-from journeysim.report.drawing.rows import TrackChannel, plan_routing
 from journeysim.report.drawing.shapes import (
     Font,
     Icon,

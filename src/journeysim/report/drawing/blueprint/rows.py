@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import groupby, pairwise
 
-from journeysim.report.drawing.content import DrawingContent, TouchpointCard
+from journeysim.report.drawing.blueprint.content import DrawingContent, TouchpointCard
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.shapes import Box, Font, measure_text
 

@@ -9,8 +9,8 @@ from tests.support.pages.slides import list_texts
 
 import journeysim
 from journeysim.report.drawing import build_drawing_content, build_slide
-from journeysim.report.drawing.layout import lay_out_drawing
-from journeysim.report.drawing.levels import Slot
+from journeysim.report.drawing.blueprint.layout import lay_out_drawing
+from journeysim.report.drawing.blueprint.levels import Slot
 from journeysim.report.drawing.shapes import NOTE_KINDS, Outline, PanelKind, Polyline, StrokeKind, TextBlock
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR
 
@@ -113,7 +113,7 @@ def test_a_footnote_tells_if_customers_pass_the_steps_in_another_order():
 @pytest.mark.slow
 def test_a_run_without_cases_shows_the_score_of_each_step_under_that_title(monkeypatch):
     run = simulate(make_desks(1, 15), steps=False)
-    monkeypatch.setattr("journeysim.report.drawing.content.has_case_sample", lambda _run: False)
+    monkeypatch.setattr("journeysim.report.drawing.blueprint.content.has_case_sample", lambda _run: False)
     drawing = lay_out_drawing(build_content(run))
     texts = list_texts(drawing)
     assert "Score of each step" in texts

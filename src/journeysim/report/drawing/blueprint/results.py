@@ -14,10 +14,10 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.run_result import Run
 from journeysim.branch.model.plan import compile_map
+from journeysim.report.drawing.counting.saved_steps import WITHDRAWN
+from journeysim.report.drawing.counting.tally import PART_KINDS, Part, Tally
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
-from journeysim.report.drawing.saved_steps import WITHDRAWN
-from journeysim.report.drawing.tally import PART_KINDS, Part, Tally
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.utils.units import FloatArray
 

@@ -7,17 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from journeysim.language import _
-from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
-from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversations
-from journeysim.report.drawing.formats import (
-    RESEARCH_TITLES,
-    format_display_name,
-    format_mean_count,
-    format_share,
-    format_simulated_duration,
-)
-from journeysim.report.drawing.planned import DrawnRoute, RouteKind
-from journeysim.report.drawing.rows import (
+from journeysim.report.drawing.blueprint.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
+from journeysim.report.drawing.blueprint.rows import (
     DELAY_GAP,
     DELAY_LINES,
     DELAY_PORT_GAP,
@@ -34,7 +25,16 @@ from journeysim.report.drawing.rows import (
     TrackLayout,
     lay_out_tracks,
 )
-from journeysim.report.drawing.setbacks import describe_unserved
+from journeysim.report.drawing.blueprint.setbacks import describe_unserved
+from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversations
+from journeysim.report.drawing.formats import (
+    RESEARCH_TITLES,
+    format_display_name,
+    format_mean_count,
+    format_share,
+    format_simulated_duration,
+)
+from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.shapes import (
     NOTE_KINDS,
     TONE_INKS,

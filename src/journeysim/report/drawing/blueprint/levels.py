@@ -9,8 +9,8 @@ from enum import IntEnum
 
 import numpy as np
 
-from journeysim.report.drawing.figures import JourneyFigures, show_time
-from journeysim.report.drawing.tally import MIN_FALL, Part
+from journeysim.report.drawing.counting.figures import JourneyFigures, show_time
+from journeysim.report.drawing.counting.tally import MIN_FALL, Part
 
 
 class Slot(IntEnum):

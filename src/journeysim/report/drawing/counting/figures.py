@@ -23,6 +23,21 @@ from journeysim.answer.run_result import Run
 from journeysim.branch.model.funnel import DELAY_ARROW, format_exit_name, format_unserved_cause
 from journeysim.branch.model.plan import UNSERVED_OUTCOME_NAMES
 from journeysim.language import _
+from journeysim.report.drawing.counting.sample import (
+    CaseSample,
+    describe_replay,
+    has_case_sample,
+    sample_cases,
+)
+from journeysim.report.drawing.counting.saved_steps import WITHDRAWN
+from journeysim.report.drawing.counting.tally import (
+    PART_KINDS,
+    NamedDelay,
+    Part,
+    PartFigures,
+    Tally,
+    count_cases,
+)
 from journeysim.report.drawing.formats import (
     ShownValue,
     build_shown_value,
@@ -34,9 +49,6 @@ from journeysim.report.drawing.formats import (
     format_score,
 )
 from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
-from journeysim.report.drawing.sample import CaseSample, describe_replay, has_case_sample, sample_cases
-from journeysim.report.drawing.saved_steps import WITHDRAWN
-from journeysim.report.drawing.tally import PART_KINDS, NamedDelay, Part, PartFigures, Tally, count_cases
 from journeysim.running.outcome import get_run_header
 from journeysim.scenario.scenario import Option
 from journeysim.utils.text_tables import DataTable

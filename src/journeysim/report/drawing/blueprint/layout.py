@@ -12,16 +12,15 @@ from functools import partial
 import numpy as np
 
 from journeysim.language import _
-from journeysim.report.drawing.content import (
+from journeysim.report.drawing.blueprint.content import (
     NO_SIMULATED_RESULTS,
     DrawingContent,
     SimulatedTouchpoint,
     TouchpointCard,
 )
-from journeysim.report.drawing.departures import round_departures
-from journeysim.report.drawing.emotion import build_emotion_lane
-from journeysim.report.drawing.formats import format_duration, format_mean_count, format_simulated_duration
-from journeysim.report.drawing.lanes import (
+from journeysim.report.drawing.blueprint.departures import round_departures
+from journeysim.report.drawing.blueprint.emotion import build_emotion_lane
+from journeysim.report.drawing.blueprint.lanes import (
     LANE_FONT,
     SMALL_FONT,
     Lane,
@@ -33,8 +32,9 @@ from journeysim.report.drawing.lanes import (
     build_staff_lane,
     build_touchpoint_lane,
 )
+from journeysim.report.drawing.blueprint.rows import GAP, GUTTER, MARGIN, CardRow, split_into_rows
+from journeysim.report.drawing.formats import format_duration, format_mean_count, format_simulated_duration
 from journeysim.report.drawing.planned import PlannedTouchpoint, RouteKind
-from journeysim.report.drawing.rows import GAP, GUTTER, MARGIN, CardRow, split_into_rows
 from journeysim.report.drawing.shapes import (
     Align,
     Box,

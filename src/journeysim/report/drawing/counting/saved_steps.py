@@ -13,7 +13,7 @@ from journeysim.branch.visits_table import IS_STAFFED
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
-from journeysim.report.drawing.saved_moments import add_moments
+from journeysim.report.drawing.counting.saved_moments import add_moments
 
 CASE = ("replication", "case_id")
 WITHDRAWN, UNSERVED, OTHER = BUILT_IN_OUTCOMES

@@ -5,9 +5,9 @@ from tests.support.pages.slides import check_counts, check_layout, list_levels
 
 import journeysim
 from journeysim.report.drawing import build_drawing_content, build_slide
-from journeysim.report.drawing.levels import Slot
+from journeysim.report.drawing.blueprint.levels import Slot
+from journeysim.report.drawing.blueprint.setbacks import describe_unserved
 from journeysim.report.drawing.planned import compute_planned_flows
-from journeysim.report.drawing.setbacks import describe_unserved
 from journeysim.report.sheet import wrap_lines
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")

@@ -15,7 +15,7 @@ import journeysim
 from journeysim.branch import OwnRules
 from journeysim.report import report_html
 from journeysim.report.drawing import build_drawing_content, build_slide
-from journeysim.report.drawing.tally import Part
+from journeysim.report.drawing.counting.tally import Part
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_long_horizon")]
 

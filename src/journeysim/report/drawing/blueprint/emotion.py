@@ -14,7 +14,10 @@ from itertools import groupby, pairwise
 import numpy as np
 
 from journeysim.language import _
-from journeysim.report.drawing.content import DrawingContent, TouchpointCard
+from journeysim.report.drawing.blueprint.content import DrawingContent, TouchpointCard
+from journeysim.report.drawing.blueprint.lanes import SMALL_FONT, Lane
+from journeysim.report.drawing.blueprint.levels import CurveStretch, SatisfactionCurve, Slot
+from journeysim.report.drawing.blueprint.rows import GAP, GUTTER, MARGIN, CardRow
 from journeysim.report.drawing.curve import (
     RESEARCH_COLOUR,
     STRIPE_FILL,
@@ -29,9 +32,6 @@ from journeysim.report.drawing.curve import (
     trace_levels,
 )
 from journeysim.report.drawing.formats import format_score
-from journeysim.report.drawing.lanes import SMALL_FONT, Lane
-from journeysim.report.drawing.levels import CurveStretch, SatisfactionCurve, Slot
-from journeysim.report.drawing.rows import GAP, GUTTER, MARGIN, CardRow
 from journeysim.report.drawing.shapes import (
     Align,
     Box,
