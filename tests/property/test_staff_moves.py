@@ -11,7 +11,7 @@ from tests.support.branch.days import EVERYTHING, changed, make_journey
 from tests.support.branch.queue_rules import add_queue_rules
 
 import journeysim
-from journeysim.answer.decision.process_pay import compute_wages_saved_by_processes
+from journeysim.answer.decision.findings.process_pay import compute_wages_saved_by_processes
 from journeysim.errors import RuleError
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")

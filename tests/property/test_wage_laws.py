@@ -8,8 +8,8 @@ from datetime import date, timedelta
 import pytest
 
 import journeysim
-from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
-from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
+from journeysim.answer.decision.findings.adverse_effects import find_worse_staff_terms
+from journeysim.answer.decision.findings.closure_pay import suggest_closure_pay_line
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_weekly_paid_hours
 from journeysim.journey.checks.duties import list_daily_work

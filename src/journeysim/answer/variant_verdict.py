@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import Literal
 
+from journeysim.answer.decision.choice.target_choice import rank_standings
 from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.records import Finding, Verdict
-from journeysim.answer.decision.target_choice import rank_standings
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS

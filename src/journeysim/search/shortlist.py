@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from journeysim.answer.decision.choice.target_choice import rank_standings
 from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.records import Verdict
-from journeysim.answer.decision.target_choice import rank_standings
 from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.run_result import Run
 

@@ -9,7 +9,7 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "answer.estimates.comparable_metrics": (
             "DAILY_NET_VALUE compute_daily_option_costs compute_metric_factors get_comparable_metric"
         ),
-        "answer.estimates.year": "count_open_days_per_year get_representative_days",
+        "answer.estimates.yearly.year": "count_open_days_per_year get_representative_days",
         "answer.estimates.compared_run": "get_samples",
         "answer.estimates.comparison": (
             "ALL_VISIT_SERVICE_LEVEL CLOSED_IN_TIME CONTACTS CUSTOMERS DAYS_TO_RESOLUTION DAYS_TO_SUCCESS "

@@ -44,7 +44,10 @@ DISPLAYED = {
     ): "tests/unit/tables/logs/test_systems.py reads a log with such names",
     ("docs/how-to/every-month.md", ""): "tests/docs/test_month_page.py runs the monthly routine",
     ("docs/zh/every-month.md", ""): "likewise",
-    ("docs/reference/questions.md", "FIGURE "): "tests/unit/answer/test_questions.py parses these forms",
+    (
+        "docs/reference/questions.md",
+        "FIGURE ",
+    ): "tests/unit/answer/short/test_questions.py parses these forms",
     ("docs/explanation/branch-day.md", "def customer("): "tests/docs/test_manual.py finds it in the source",
     ("docs/explanation/reading-results.md", "(1) "): "tests/docs/test_manual.py finds it in the tutorial",
     ("docs/zh/reading-results.md", "(1) "): "likewise",

@@ -8,7 +8,7 @@ import pytest
 from tests.support.answers import explain_choice
 from tests.support.market.small_markets import make_scenario
 
-from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
+from journeysim.answer.decision.findings.closure_pay import suggest_closure_pay_line
 from journeysim.answer.finished_run import run
 
 SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:30"}}, "serves": ["line"]}

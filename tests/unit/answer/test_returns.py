@@ -4,8 +4,8 @@ import pytest
 import yaml
 
 import journeysim
-from journeysim.answer.decision.changes import compare_definitions
-from journeysim.answer.decision.unfelt_times import iter_delays
+from journeysim.answer.decision.findings.changes import compare_definitions
+from journeysim.answer.decision.findings.unfelt_times import iter_delays
 from journeysim.answer.estimates.lost_work import _sum_planned_work
 from journeysim.answer.recommendation import list_map_warnings
 from journeysim.answer.wording.changes import summarise_changes

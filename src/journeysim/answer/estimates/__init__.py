@@ -7,8 +7,7 @@
   and volumes), ``effects`` (which differences count) and ``uncertainty`` (the distribution of the NPV).
 - ``workloads``, ``backlogs`` and ``backlog_peaks``: the staff's time, and the files that wait for it.
 - ``lost_work``: that time without the work of customers whom an option loses.
-- ``needs_met`` and ``kept_out``: the customers who are served in the end, and those who cannot come.
-- ``run_year``: the year for which a run stands, from ``year``, ``settled_cases`` and ``one_off_values``.
+- ``needs_met``: the customers who are served in the end. ``yearly``: the year for which a run stands.
 - ``rounded_sums``: totals and their parts, rounded so that they add up.
 - ``break_even``: the effect that an option's programmes need in order to pay off.
 """

@@ -30,9 +30,9 @@ from journeysim.answer.estimates.figures import read_figure
 from journeysim.answer.estimates.results import MetricKey, OptionResult, judge_differences
 from journeysim.answer.estimates.rounded_sums import round_customers
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.answer.estimates.settled_cases import YEARLY_NET_VALUE
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
+from journeysim.answer.estimates.yearly.settled_cases import YEARLY_NET_VALUE
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.catalogue.metric_table import FIGURES, MetricEntry
 from journeysim.scenario.effects.detection import find_option_effect

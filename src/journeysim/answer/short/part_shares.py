@@ -12,7 +12,7 @@ from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.rows import Row, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, list_branch_maps
-from journeysim.answer.estimates.year import find_open_dates
+from journeysim.answer.estimates.yearly.year import find_open_dates
 from journeysim.answer.short.replies import Reply, find_clear_options
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _

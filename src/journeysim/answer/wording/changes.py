@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from journeysim.answer.decision.changes import compare_definitions, to_finding
+from journeysim.answer.decision.findings.changes import compare_definitions, to_finding
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.metric_columns import add_full_stop, format_currency, format_name_preview
 from journeysim.answer.wording.figures import format_need, quote_name

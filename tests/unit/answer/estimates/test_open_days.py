@@ -8,9 +8,9 @@ from tests.support.back_office import CLAIMS
 from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
-from journeysim.answer.decision.adverse_effects import _find_turned_away
+from journeysim.answer.decision.findings.adverse_effects import _find_turned_away
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.estimates.year import WEEKS_PER_YEAR
+from journeysim.answer.estimates.yearly.year import WEEKS_PER_YEAR
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import average_what_if

@@ -4,7 +4,7 @@ import pytest
 from tests.conftest import ROOT
 
 import journeysim
-from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.decision.findings.changes import compare_definitions
 from journeysim.explore.scenarios import load_baseline
 from journeysim.explore.sliders import convert_to_changes, list_sliders
 from journeysim.journey.yaml.reader import parse_document

@@ -9,7 +9,7 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.decision.findings.changes import compare_definitions
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.run_result import Run

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.answer.decision.links import MEAN_WAIT, get_hazard_ratio
+from journeysim.answer.decision.findings.links import MEAN_WAIT, get_hazard_ratio
 from journeysim.answer.decision.records import Finding, Share
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV
 from journeysim.answer.estimates.gain_sources import round_npv

@@ -8,7 +8,7 @@ from typing import Final, Literal
 
 import numpy as np
 
-from journeysim.answer.decision.by_branch import list_branch_names, merge_branch_findings
+from journeysim.answer.decision.findings.by_branch import list_branch_names, merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Key, Minutes, Share
 from journeysim.answer.estimates.comparison import MIN_CUSTOMER_CHANGE, SATISFIED_VISITS, SERVICE_LEVEL
 from journeysim.answer.estimates.effects import (

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from journeysim.answer.decision.missed_figures import SURVEY_LINKS, list_missed_links
+from journeysim.answer.decision.findings.missed_figures import SURVEY_LINKS, list_missed_links
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_NAME, RatioInterval

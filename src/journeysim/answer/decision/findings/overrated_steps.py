@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from itertools import permutations, product
 from statistics import fmean
 
+from journeysim.answer.decision.findings.unfelt_times import Delay, iter_delays
 from journeysim.answer.decision.records import Finding, Key
-from journeysim.answer.decision.unfelt_times import Delay, iter_delays
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.journey.schema.distributions import Distribution

@@ -229,7 +229,7 @@ def test_decision_is_immutable_json_data_in_no_language():
 
 
 def parse_decision_modules():
-    paths = (ROOT / "src/journeysim/answer/decision").glob("*.py")
+    paths = (ROOT / "src/journeysim/answer/decision").rglob("*.py")
     return [node for path in paths for node in ast.walk(ast.parse(path.read_text("utf-8")))]
 
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from datetime import date
 from typing import NamedTuple
 
-from journeysim.answer.estimates.year import split_by_branch
+from journeysim.answer.estimates.yearly.year import split_by_branch
 from journeysim.branch.demand.demand_shift import ExpectedVisits
 from journeysim.running.changed_days import find_changed_days, name_dates
 from journeysim.running.tasks import classify_days

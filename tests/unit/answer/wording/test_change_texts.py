@@ -3,7 +3,7 @@
 import pytest
 
 from journeysim import load_scenario
-from journeysim.answer.decision.changes import compare_definitions
+from journeysim.answer.decision.findings.changes import compare_definitions
 from journeysim.answer.wording.changes import describe_changes, summarise_changes
 from journeysim.answer.wording.sentences import name_option
 from journeysim.cli.texts.option_lines import describe_options

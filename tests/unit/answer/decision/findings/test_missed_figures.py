@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 from tests.support.market.money_laws import HALF_YEAR, run_bank
 
-from journeysim.answer.decision.missed_figures import EnteredFigure
+from journeysim.answer.decision.findings.missed_figures import EnteredFigure
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.summaries import build_newcomer_tables
 

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.answer.estimates.one_off_values import measure_one_off_value, spread_one_off_value
 from journeysim.answer.estimates.results import MetricKey, OptionResult, SampleTable, summarise_options
-from journeysim.answer.estimates.settled_cases import (
+from journeysim.answer.estimates.yearly.one_off_values import measure_one_off_value, spread_one_off_value
+from journeysim.answer.estimates.yearly.settled_cases import (
     NET_VALUE,
     SETTLED_METRICS,
     SUCCESSES,
@@ -22,7 +22,7 @@ from journeysim.answer.estimates.settled_cases import (
     Values,
     settle_open_cases,
 )
-from journeysim.answer.estimates.year import (
+from journeysim.answer.estimates.yearly.year import (
     compute_missed_wages,
     compute_weight,
     count_open_days_per_year,

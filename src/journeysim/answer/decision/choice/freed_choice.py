@@ -9,8 +9,8 @@ from journeysim.answer.decision.assessment import (
     find_drawbacks,
     find_freed_effects,
 )
+from journeysim.answer.decision.findings.staff_time import FreedTime, find_freed_time
 from journeysim.answer.decision.records import Choice, Finding, Verdict
-from journeysim.answer.decision.staff_time import FreedTime, find_freed_time
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES

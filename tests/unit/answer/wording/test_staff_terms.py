@@ -6,7 +6,7 @@ import pytest
 from tests.support.synthetic_runs import MAP
 
 from journeysim.answer import Terms, phrase_findings
-from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
+from journeysim.answer.decision.findings.adverse_effects import find_worse_staff_terms
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 SHIFTS = "shifts: {full day: {people: 3, on: every day, break: 1 h, between: 12:00-14:00}}"

@@ -12,8 +12,8 @@ from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
 from journeysim.answer import Scorecard, build_headline_table, decide
+from journeysim.answer.decision.findings.staff_time import find_freed_time
 from journeysim.answer.decision.records import Finding, Verdict
-from journeysim.answer.decision.staff_time import find_freed_time
 from journeysim.language import use_language
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date
 from typing import Any, Literal
 
-from journeysim.answer.decision.by_branch import list_branch_names, merge_branch_findings
+from journeysim.answer.decision.findings.by_branch import list_branch_names, merge_branch_findings
 from journeysim.answer.decision.records import Count, Finding, Share
 from journeysim.answer.estimates.comparison import (
     MAX_MEASURED_PRICE_RISE,
