@@ -33,7 +33,7 @@ CELL_TIMEOUT_S = 600
 """Time limit for executing one cell, in seconds."""
 
 MAX_PARALLEL = 2
-ONE_CORE = "import journeysim.running.processors as _cpu; _cpu.read_cpu_quotas = lambda root: [1]"
+ONE_CORE = "import journeysim.running.parallel.processors as _cpu; _cpu.read_cpu_quotas = lambda root: [1]"
 """Start-up code that keeps a kernel's runs in one process. Workers start slowly and change no result."""
 
 

@@ -9,8 +9,8 @@ from tests.conftest import ROOT
 
 import journeysim
 from journeysim.journey.yaml.reader import parse_document
-from journeysim.running.older_changes import AS_TYPED_SINCE, load_saved_scenario
-from journeysim.running.older_runs import drop_removed_parameters
+from journeysim.running.storage.older_changes import AS_TYPED_SINCE, load_saved_scenario
+from journeysim.running.storage.older_runs import drop_removed_parameters
 from journeysim.scenario.grid import list_grid_points
 from journeysim.utils.files import to_yaml
 

@@ -6,7 +6,7 @@ from tests.conftest import ROOT
 
 from journeysim.report.html.chain_parts import MAX_DIFFERENT_OPTIONS
 from journeysim.report.html.page import MIN_OPTIONS_FOR_OVERVIEW
-from journeysim.running.processes import MIN_REPLICATIONS
+from journeysim.running.parallel.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (
     " ".join((ROOT / name).read_text(encoding="utf-8").split())

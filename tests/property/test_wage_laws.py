@@ -14,7 +14,7 @@ from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_weekly_paid_hours
 from journeysim.journey.checks.duties import list_daily_work
 from journeysim.running.execution import Execution
-from journeysim.running.older_runs import restore_former_rules
+from journeysim.running.storage.older_runs import restore_former_rules
 
 DAYS = [date(2027, 1, 4) + timedelta(days=number) for number in range(21)]
 ALL_DAY, LUNCH = "09:00-17:00", "09:00-12:00, 13:00-17:00"

@@ -11,7 +11,7 @@ import journeysim
 from journeysim.answer.records.lookup import find_record_tables
 from journeysim.report.figures.by_wait import _state_finding
 from journeysim.running.execution import Execution
-from journeysim.running.reuse import Reuse
+from journeysim.running.reuse.lookup import Reuse
 from journeysim.scenario.questions.measures import CURVE_QUESTIONS
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("with_reuse")]

@@ -33,7 +33,7 @@ from journeysim.language import (
 )
 from journeysim.language.po_files import parse_po, read_po_folder
 from journeysim.market import PRESETS, list_parameters, load_preset
-from journeysim.running.processes import open_pool
+from journeysim.running.parallel.processes import open_pool
 from journeysim.scenario import list_sampled_parameters
 
 SOURCE = Path(journeysim.__file__).parent

@@ -20,7 +20,7 @@ from journeysim.catalogue.metric_table import FIGURES
 from journeysim.errors import InputError, InputWarning, format_command
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.running.outcome import RunData, get_run_header
-from journeysim.running.store import RunFolder
+from journeysim.running.storage.store import RunFolder
 from journeysim.running.tasks import (
     METRICS_SCHEMA,
     OptionReplication,

@@ -13,7 +13,7 @@ from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.running.execution import Execution, choose_engine
-from journeysim.running.processes import TimeLimit
+from journeysim.running.parallel.processes import TimeLimit
 from journeysim.running.progress import Progress
 from journeysim.running.variant_folder import VariantIndex, list_variant_folders, open_variant_folder
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE

@@ -22,7 +22,7 @@ from journeysim.explore.replications import Measurement, PreparedReplication, Re
 from journeysim.explore.results import Town
 from journeysim.explore.workers import Job, LocalWorker, ProcessWorker, WorkerLost, make_checkpoint
 from journeysim.market.projection.checkpoint import Checkpoint
-from journeysim.running.processors import count_cores
+from journeysim.running.parallel.processors import count_cores
 from journeysim.running.tasks import MarketTask, build_market_task
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.units import FloatArray

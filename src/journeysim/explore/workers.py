@@ -12,7 +12,7 @@ from journeysim.errors import JourneySimError
 from journeysim.explore.replications import ReplicationStore
 from journeysim.language import gettext_noop
 from journeysim.market.projection.checkpoint import Checkpoint
-from journeysim.running.workers import WorkerExecutor
+from journeysim.running.parallel.workers import WorkerExecutor
 
 T = TypeVar("T")
 Job = Callable[[ReplicationStore, Checkpoint], T]

@@ -64,7 +64,7 @@ from journeysim.review.realised_effects import (
     evaluate_changes,
     find_implemented_options,
 )
-from journeysim.running.processes import open_pool
+from journeysim.running.parallel.processes import open_pool
 from journeysim.scenario.options.building import load_map
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.column_names import CUSTOM_NAMES_FILE

@@ -12,7 +12,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 
 from journeysim.branch.day_check import check_days
-from journeysim.running.store import Chunk
+from journeysim.running.storage.store import Chunk
 from journeysim.running.tasks import BranchTask, ChunkResult, EarlierWork, deserialise_task
 from journeysim.scenario.scenario import Option, Scenario
 

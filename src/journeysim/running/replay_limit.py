@@ -12,8 +12,8 @@ from collections.abc import Callable
 from typing import Any
 
 from journeysim.running.outcome import RunData
-from journeysim.running.processes import MIN_REPLICATIONS, TimeLimit, is_on_cluster, open_pool
-from journeysim.running.processors import count_cores
+from journeysim.running.parallel.processes import MIN_REPLICATIONS, TimeLimit, is_on_cluster, open_pool
+from journeysim.running.parallel.processors import count_cores
 from journeysim.running.progress import Progress
 
 _MAX_TRIAL_S, _MAX_TRIAL_SHARE = 1.0, 0.3

@@ -10,7 +10,7 @@ import polars as pl
 
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.running.outcome import RunData, get_run_header
-from journeysim.running.store import Chunk, RunFolder, find_missing_replications, open_run_folder
+from journeysim.running.storage.store import Chunk, RunFolder, find_missing_replications, open_run_folder
 from journeysim.scenario.custom_code import list_rule_files
 from journeysim.scenario.resolved import RESULTS, format_folder_name
 from journeysim.utils.files import check_writable_folder, make_folder, make_write_error

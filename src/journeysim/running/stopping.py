@@ -17,7 +17,7 @@ import polars as pl
 
 from journeysim.language import _, translate_plural
 from journeysim.running.recorded_parts import compute_pseudovalue_deviations, is_leave_one_out_row
-from journeysim.running.store import Chunk, count_complete_replications
+from journeysim.running.storage.store import Chunk, count_complete_replications
 from journeysim.scenario.scenario import StopRule
 from journeysim.statistics import estimate_mean, finite_or_none
 from journeysim.utils.units import FloatArray

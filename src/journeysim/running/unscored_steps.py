@@ -13,8 +13,8 @@ from journeysim.branch.engines.steps import cast_names_to_text
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import concat_by_day, resolve_engine_name, simulate_batches
 from journeysim.running.execution import Execution
-from journeysim.running.processes import run_chunks
-from journeysim.running.store import Chunk, find_missing_replications
+from journeysim.running.parallel.processes import run_chunks
+from journeysim.running.storage.store import Chunk, find_missing_replications
 from journeysim.running.tasks import (
     BranchTask,
     ChunkResult,

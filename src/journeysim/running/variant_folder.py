@@ -5,7 +5,7 @@
     <slug>-<id8>/
       variants.json      identity and name of the run, and the folder of each variant
       scenario.yaml      resolved, with its variants; files/ holds the data files that it names
-      <variant>-<id8>/   see `journeysim.running.store`
+      <variant>-<id8>/   see `journeysim.running.storage.store`
       tables/            rebuilt from the variants
       result.json        the document of ``--json``
 """
@@ -27,9 +27,9 @@ from journeysim.branch.simulate import ENGINES
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
 from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import lazy_format
-from journeysim.running.identity import add_holidays, identify_run
 from journeysim.running.saving import copy_run_folder, has_files
-from journeysim.running.store import (
+from journeysim.running.storage.identity import add_holidays, identify_run
+from journeysim.running.storage.store import (
     RESUME_ADVICE,
     VARIANT_INDEX_FILE,
     DamagedRunError,

@@ -274,12 +274,12 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
     "running": {
         "running.changed_days": "find_changed_days",
         "running.execution": "DEFAULT_EXECUTION Execution simulate",
-        "running.older_runs": (
+        "running.storage.older_runs": (
             "add_missing_step_columns disable_legacy_demand_shift drop_removed_parameters "
             "migrate_metric_names"
         ),
         "running.outcome": "RunData build_run_data get_run_header",
-        "running.processes": "TimeLimit open_pool run_chunks shared_workers",
+        "running.parallel.processes": "TimeLimit open_pool run_chunks shared_workers",
         "running.progress": (
             "Progress RemainingTimeEstimator Watchers format_time_left show_progress_if_interactive"
         ),
@@ -287,9 +287,9 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
             "MIN_JACKKNIFE_DAYS assign_jackknife_parts compute_pseudovalue_deviations is_leave_one_out_row "
             "to_leave_one_out to_pseudovalues"
         ),
-        "running.reuse": "Reuse",
+        "running.reuse.lookup": "Reuse",
         "running.stopping": "StopResult",
-        "running.store": (
+        "running.storage.store": (
             "EARLIER_VERSION_NOTE RESUME_ADVICE RunFolder RunHeader SELECTION_FILE "
             "describe_earlier_version_runs read_chunk"
         ),

@@ -22,7 +22,7 @@ import xlsxwriter
 
 from journeysim import examples
 from journeysim.cli.commands import new as new_branch
-from journeysim.running import processors
+from journeysim.running.parallel import processors
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 from tests.support.market.maps import write_market

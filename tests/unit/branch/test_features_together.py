@@ -18,7 +18,7 @@ from journeysim.journey.expected.attendance import estimate_attendance
 from journeysim.journey.expected.workload import find_overloads
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
-from journeysim.running.older_runs import restore_former_rules
+from journeysim.running.storage.older_runs import restore_former_rules
 
 WEEK = [date(2027, 3, 1) + timedelta(days=number) for number in range(7)]
 FILES = """

@@ -12,7 +12,7 @@ from journeysim.branch.engines import native
 from journeysim.branch.engines.steps import StepArrays
 from journeysim.errors import EngineMismatchError
 from journeysim.running import caches
-from journeysim.running.workers import CAN_FORK
+from journeysim.running.parallel.workers import CAN_FORK
 
 JOURNEY = {
     "journey": "Counter",

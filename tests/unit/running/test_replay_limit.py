@@ -31,7 +31,7 @@ def clock(monkeypatch):
     monkeypatch.setattr(BranchTask, "run_replication", take_time)
     for module in ("finished_run", "variant_simulation"):
         monkeypatch.setattr(f"journeysim.answer.{module}.time", clock)
-    for module in ("processes", "replay_limit", "tasks"):
+    for module in ("parallel.processes", "replay_limit", "tasks"):
         monkeypatch.setattr(f"journeysim.running.{module}.time", clock)
     return clock
 

@@ -15,7 +15,7 @@ from journeysim.answer.finished_run import run
 from journeysim.catalogue.metric_table import list_metric_names
 from journeysim.errors import InputError
 from journeysim.running.stopping import StopRuleMonitor
-from journeysim.running.store import Chunk
+from journeysim.running.storage.store import Chunk
 from journeysim.running.tasks import METRICS_SCHEMA
 from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
 from journeysim.scenario.scenario import StopRule

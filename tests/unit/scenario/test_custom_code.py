@@ -13,7 +13,7 @@ import pytest
 
 import journeysim
 from journeysim.errors import InputWarning
-from journeysim.running.processes import shared_workers
+from journeysim.running.parallel.processes import shared_workers
 from journeysim.scenario.custom_code import format_rules_source, pickle_rules
 
 KEPT = Path("tests/kept/3/custom-code").resolve()

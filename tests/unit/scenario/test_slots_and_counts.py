@@ -7,7 +7,7 @@ import pytest
 
 import journeysim
 from journeysim.journey import Document
-from journeysim.running.older_runs import restore_former_meanings
+from journeysim.running.storage.older_runs import restore_former_meanings
 from journeysim.scenario import list_grid_points
 
 MONDAY = date(2027, 1, 4)

@@ -21,7 +21,7 @@ from journeysim.market.projection import replication
 from journeysim.running.caches import locate_cache_folder
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
-from journeysim.running.reuse import Reuse
+from journeysim.running.reuse.lookup import Reuse
 from journeysim.scenario.questions.measures import DIMENSIONS, MEASURES, RecordQuestion as Question
 from journeysim.statistics import estimate_mean
 
@@ -296,7 +296,7 @@ def test_customer_months_are_the_spells_of_the_table_of_customers(town):
 def test_small_replications_are_tabulated_together_with_the_same_answers(monkeypatch):
     run, batches, tabulate = simulate(PERMIT, replications=4, days=3), [], replaying.tabulate_branch
     questions = BY_WAIT, Question("wait", "p90", "hour"), Question("cases", dimension="path")
-    monkeypatch.setattr("journeysim.running.processes.CHUNK_SECONDS", 1e6)
+    monkeypatch.setattr("journeysim.running.parallel.processes.CHUNK_SECONDS", 1e6)
     monkeypatch.setattr(replaying, "tabulate_branch", lambda *given: batches.append(1) or tabulate(*given))
     together = [table.to_document() for table in ask(run, *questions)]
     assert len(batches) == 2  # the first replication is timed alone

@@ -18,7 +18,7 @@ from journeysim.language import _
 from journeysim.market.settings import MarketBranch
 from journeysim.report.drawing.counting.saved_steps import convert_steps_to_ledger
 from journeysim.running.execution import Execution
-from journeysim.running.reuse import Reuse
+from journeysim.running.reuse.lookup import Reuse
 from journeysim.scenario.scenario import Option, Scenario
 
 _MAX_VISITS = 120_000

@@ -21,7 +21,8 @@ from journeysim.market.projection.archive import read_archive, write_archive
 from journeysim.market.projection.shared_month import SharedMonth
 from journeysim.market.projection.stored_baseline import StoredBaseline
 from journeysim.market.projection.talk_log import replay_talk
-from journeysim.running import caches, earlier_results, option_keys, tasks
+from journeysim.running import caches, tasks
+from journeysim.running.reuse import earlier_results, option_keys
 
 JOURNEY = {
     "journey": "Counter",

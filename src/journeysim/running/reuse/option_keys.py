@@ -20,8 +20,8 @@ from typing import NamedTuple
 from journeysim.branch.model.day_kinds import split_kind
 from journeysim.journey.schema.model import Journey
 from journeysim.running.changed_days import find_changed_days, group_set_names_by_date
-from journeysim.running.identity import digest_holidays
-from journeysim.running.store import get_package_versions
+from journeysim.running.storage.identity import digest_holidays
+from journeysim.running.storage.store import get_package_versions
 from journeysim.running.tasks import AnyTask, MarketTask
 from journeysim.scenario.resolved import (
     ANSWER_KEYS,
@@ -115,7 +115,7 @@ def _digest_program() -> str:
     """Return a hash that changes with the platform and with any file of ours, whatever the version number."""
     versions = [sys.platform, platform.machine(), importlib.metadata.version("scipy")]
     digest = hashlib.sha256(repr(versions).encode())
-    for folder, subfolders, names in os.walk(Path(__file__).parents[1]):
+    for folder, subfolders, names in os.walk(Path(__file__).parents[2]):
         subfolders[:] = sorted({*subfolders} - {"__pycache__"})
         parent = Path(folder)
         for name in sorted(name for name in names if name.endswith(_PROGRAM_FILES)):

@@ -30,10 +30,10 @@ from journeysim.running.caches import (
     get_limit_bytes,
     locate_cache_folder,
 )
-from journeysim.running.earlier_results import UNUSABLE, iter_earlier_results
-from journeysim.running.option_keys import compute_run_keys
-from journeysim.running.processes import is_on_cluster
-from journeysim.running.store import Chunk
+from journeysim.running.parallel.processes import is_on_cluster
+from journeysim.running.reuse.earlier_results import UNUSABLE, iter_earlier_results
+from journeysim.running.reuse.option_keys import compute_run_keys
+from journeysim.running.storage.store import Chunk
 from journeysim.running.tasks import (
     ChunkResult,
     EarlierWork,

@@ -12,8 +12,8 @@ from tests.support.small_branch import small_scenario
 
 import journeysim
 from journeysim import InputError, StoppedEarly
-from journeysim.running import cluster, processes as pools
-from journeysim.running.store import Chunk
+from journeysim.running.parallel import cluster, processes as pools
+from journeysim.running.storage.store import Chunk
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import RESULTS
 

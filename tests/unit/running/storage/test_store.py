@@ -16,7 +16,7 @@ from tests.support.small_branch import small_scenario
 from journeysim.answer.finished_run import open_run, run
 from journeysim.cli.guard import guard_command
 from journeysim.errors import InputError, StoppedEarly
-from journeysim.running.store import Chunk, RunFolder, RunHeader, open_run_folder
+from journeysim.running.storage.store import Chunk, RunFolder, RunHeader, open_run_folder
 from journeysim.scenario import format_folder_name
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.utils import files
@@ -191,7 +191,7 @@ def test_steps_are_written_before_metrics(tmp_path, monkeypatch):
     def note(path, _frame):
         order.append(path.name.split("-")[0])
 
-    monkeypatch.setattr("journeysim.running.store.write_parquet", note)
+    monkeypatch.setattr("journeysim.running.storage.store.write_parquet", note)
     folder.commit(Chunk(0, 0, 1), metrics("A", [0]), pl.DataFrame({"replication": [0]}))
     assert order == ["steps", "metrics"]
 
@@ -347,7 +347,7 @@ def kill_at_write(monkeypatch, number):
         written.append(path.name)
         write_atomically(path, content)
 
-    for module in ("utils.files", "running.store"):
+    for module in ("utils.files", "running.storage.store"):
         monkeypatch.setattr(f"journeysim.{module}.write_atomically", write)
     return written
 

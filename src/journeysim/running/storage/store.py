@@ -45,7 +45,7 @@ from journeysim.errors import (
 from journeysim.journey.yaml.document import Document
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import gettext_noop, join_messages, lazy_format
-from journeysim.running.identity import digest_holidays, identify_run
+from journeysim.running.storage.identity import digest_holidays, identify_run
 from journeysim.scenario.custom_code import ProcessNames, parse_process_names
 from journeysim.scenario.resolved import (
     ANSWER_KEYS,

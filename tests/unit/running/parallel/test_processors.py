@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-from journeysim.running import processors
+from journeysim.running.parallel import processors
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 
 import journeysim
 from journeysim.journey import is_public_holiday
-from journeysim.running import identity
+from journeysim.running.storage import identity
 from journeysim.scenario import compute_run_id
 
 

@@ -19,8 +19,8 @@ import polars as pl
 
 from journeysim.errors import JourneySimError
 from journeysim.running.caches import MEMORY, get_limit_bytes
-from journeysim.running.option_keys import RunKeys
-from journeysim.running.store import Chunk, RunFolder
+from journeysim.running.reuse.option_keys import RunKeys
+from journeysim.running.storage.store import Chunk, RunFolder
 from journeysim.utils.files import write_json
 from journeysim.utils.polars_files import read_parquet
 

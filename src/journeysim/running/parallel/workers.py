@@ -40,7 +40,7 @@ try:
     sys.path[:] = pickle.load(sys.stdin.buffer)
 except EOFError:  # the parent has already exited
     sys.exit()
-from journeysim.running.workers import begin_worker
+from journeysim.running.parallel.workers import begin_worker
 begin_worker({parent})
 """
 # The fault handler is disabled because a crashed worker's traceback is of no use to users.

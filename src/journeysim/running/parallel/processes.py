@@ -23,10 +23,16 @@ from functools import cache, partial
 from journeysim.compiled import load_library
 from journeysim.errors import EngineMismatchError, InputWarning, StoppedEarly
 from journeysim.language import _, gettext_noop
-from journeysim.running.cluster import POLL_INTERVAL_SECONDS, Cluster, WorkersLostError, connect_to_cluster
 from journeysim.running.engine_check import EngineCheck, get_engine_check, simulate_and_check
-from journeysim.running.processors import count_cores
-from journeysim.running.store import Chunk
+from journeysim.running.parallel.cluster import (
+    POLL_INTERVAL_SECONDS,
+    Cluster,
+    WorkersLostError,
+    connect_to_cluster,
+)
+from journeysim.running.parallel.processors import count_cores
+from journeysim.running.parallel.workers import CAN_FORK, SerialExecutor, WorkerExecutor
+from journeysim.running.storage.store import Chunk
 from journeysim.running.tasks import (
     ChunkResult,
     EarlierWork,
@@ -36,7 +42,6 @@ from journeysim.running.tasks import (
     may_call_polars,
     simulate_chunk,
 )
-from journeysim.running.workers import CAN_FORK, SerialExecutor, WorkerExecutor
 from journeysim.scenario.scenario import Scenario
 
 
