@@ -200,7 +200,8 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         ),
         "journey.schema.json_schema": "build_journey_schema to_json_schema",
         "journey.schema.limitations": "LIMITATION_TEXTS Limitation",
-        "journey.schema.model": "Journey Need Segment",
+        "journey.schema.customers": "Need Segment",
+        "journey.schema.model": "Journey",
         "journey.schema.patches": (
             "Patch REMOVE join_path sort_roster_removals_first split_path to_plain_data"
         ),

@@ -18,7 +18,8 @@ from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import Log
 from journeysim.journey.load import validate_leniently
 from journeysim.journey.schema.forms.sketch import complete_map
-from journeysim.journey.schema.model import Journey, Reference
+from journeysim.journey.schema.lookups.parts import Reference
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.document import get_entries
 from journeysim.journey.yaml.editor import compose, format_yaml_key, node_to_data, replace_spans
 from journeysim.journey.yaml.keys import Key

@@ -19,8 +19,9 @@ import numpy as np
 
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.expected.withdrawals import compute_retained_share
+from journeysim.journey.schema.customers import Segment
 from journeysim.journey.schema.distributions import Distribution
-from journeysim.journey.schema.model import Journey, Segment
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import (
     LEAVE,
     RoutingRule,

@@ -15,8 +15,9 @@ from pydantic import BaseModel
 
 from journeysim.errors import Problem
 from journeysim.experience.parameters import ExperienceRules
+from journeysim.journey.schema.customers import Segment
 from journeysim.journey.schema.hints.problems import make_problem
-from journeysim.journey.schema.model import Journey, Segment
+from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import REMOVE, Patch
 from journeysim.journey.yaml.document import Document, Loc, format_loc, get_nested
 from journeysim.language import contains_message, gettext_noop, join_names, lazy_format

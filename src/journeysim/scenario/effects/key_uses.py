@@ -14,7 +14,8 @@ from math import isclose, log1p
 from statistics import fmean
 from typing import Any
 
-from journeysim.journey.schema.model import PHONE_CHANNELS, SELF_SERVICE_CHANNELS, Journey, Segment
+from journeysim.journey.schema.customers import Segment
+from journeysim.journey.schema.model import PHONE_CHANNELS, SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, Touchpoint
 from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.language import gettext_noop, join_messages, lazy_format
