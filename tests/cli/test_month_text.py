@@ -53,8 +53,8 @@ def test_npv_uses_the_margin_assumed_by_the_scenario(tmp_path):
     """The forecast is 90,000 for 3 percentage points, so 5 points give 150,000, less 60,000 spent."""
     in_market = replace(TELLER, earned=[80_000.0, 80_000.0, 110_000.0], spent=60_000.0, cost=20_000)
     text = format_summary(tmp_path, make_outcome(in_market))
-    assert "The 3-year NPV is +90 thousand CNY (+20 to +141)" in text
-    assert "the forecast was +30." in text
+    assert "The 3-year NPV is +90,000 CNY (+20,000 to +141,000)" in text
+    assert "the forecast was +30,000." in text
 
 
 def test_simultaneous_changes_have_one_combined_effect(tmp_path):

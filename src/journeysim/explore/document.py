@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from journeysim.answer.metric_columns import format_currency
 from journeysim.catalogue.word_of_mouth_models import MODELS
 from journeysim.journey.checks.outcomes import has_outcome_values
 from journeysim.language import (
@@ -18,6 +17,7 @@ from journeysim.language import (
 )
 from journeysim.pages.assembly import assemble_page
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME
+from journeysim.utils.quantities import format_currency
 
 if TYPE_CHECKING:
     from journeysim.errors import JourneySimError

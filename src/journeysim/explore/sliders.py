@@ -23,12 +23,12 @@ from journeysim.language import (
     gettext_noop,
     lazy_format,
     translate_name,
-    translate_plural,
     use_language,
 )
 from journeysim.market.customers.state import OURS
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
+from journeysim.utils.quantities import format_days
 
 SliderKind = Literal["staff", "delay", "visits", "service_time", "attentive", "extra_wait"]
 
@@ -218,11 +218,7 @@ def describe_moves(
 
     def describe(slider: Slider, value: int) -> str:
         is_calls = slider.kind == "visits" and scenario.baseline_option.journey.is_phone_line
-        days = (
-            translate_plural("{n} working day", "{n} working days", value)
-            if slider.in_working_days
-            else translate_plural("{n} day", "{n} days", value)
-        )
+        days = format_days(value, in_working_days=slider.in_working_days)
         unit = {"attentive": "{n}%", "extra_wait": _("{n} min"), "delay": days}.get(slider.kind, "{n}")
         return _(_MOVE_PHRASES["calls" if is_calls else slider.kind][value > slider.today]).format(
             group=translate_name(slider.group or "").replace("_", " "),

@@ -41,6 +41,7 @@ from journeysim.report.style import COLOURS, OwnFigure, quiet_style, use_own_sty
 from journeysim.tables.rows import to_polars
 from journeysim.utils.files import make_folder, write_atomically
 from journeysim.utils.overwriting import check_output
+from journeysim.utils.quantities import format_axis_number
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
 from journeysim.utils.units import FloatArray
@@ -504,12 +505,6 @@ def set_number_formatter(*axes: Axis) -> None:
     """Format the tick labels of the given axes in the same way as numbers in the tables."""
     for axis in axes:
         axis.set_major_formatter(_NumberFormatter())
-
-
-def format_axis_number(value: float, decimals: int = 0) -> str:
-    """Format a number with thousands separators and a typographic minus sign."""
-    text = f"{abs(value):,.{decimals}f}"
-    return f"−{text}" if value < 0 and float(text.replace(",", "")) else text
 
 
 def _count_decimals(value: float) -> int:

@@ -18,8 +18,8 @@ from journeysim.language import (
 from journeysim.review.bank_month import BankMonth, BranchMonth, FlaggedBranch, VisitTotals
 from journeysim.review.month_causes import MIN_REPORTED_DAYS, Cause, CauseKind
 from journeysim.review.other_branches import ExportGap, find_export_gaps
+from journeysim.utils.quantities import format_duration
 from journeysim.utils.text_tables import DataTable
-from journeysim.utils.units import format_duration
 
 _MAX_BRANCHES_DETAILED = 3
 """The maximum number of branches that get their own sentence. The remaining branches share one."""

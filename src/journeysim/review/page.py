@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from journeysim.answer.wording.figures import format_signed
 from journeysim.language import _, get_language
 from journeysim.pages.templates import load_template
 from journeysim.review.bank_month import EffectSummary, load_month_summary
 from journeysim.utils.files import write_atomically
 from journeysim.utils.overwriting import check_output
+from journeysim.utils.quantities import format_signed
 
 _MIN_EFFECTS_FOR_TABLE = 2
 """Minimum number of effects for a table. A single effect is described only in a sentence."""

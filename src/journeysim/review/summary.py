@@ -6,8 +6,6 @@ import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer.metric_columns import choose_money_unit, format_money
-from journeysim.answer.wording.figures import format_signed
 from journeysim.calibration.texts.fit import describe_edit_conflicts, format_dated_change
 from journeysim.errors import format_command
 from journeysim.journey.checks.day_texts import format_date_range
@@ -31,8 +29,16 @@ from journeysim.review.overview import (
 )
 from journeysim.review.realised_effects import ImplementedChange, RealisedEffect
 from journeysim.search.texts.branches import describe_limitations, describe_trust_levels
+from journeysim.utils.quantities import (
+    append_unit,
+    choose_money_unit,
+    format_amount,
+    format_currency,
+    format_duration,
+    format_money,
+    format_signed,
+)
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
-from journeysim.utils.units import format_duration
 
 _MAX_SECTION_LINES = 12
 """The maximum number of items listed in a section. Further items are only counted."""
@@ -168,13 +174,15 @@ def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffec
     changes, currency = (effect.low, effect.change, effect.high), forecasts[0].currency
     npv = forecasts[0].estimate_npv(*changes) if len(forecasts) == 1 else None
     if npv is not None:
-        factor, unit = choose_money_unit(max(map(abs, npv)), currency)
-        low, middle, high = (format_signed(end * factor) for end in npv)
         before = forecasts[0].estimate_npv(forecasts[0].change) or npv
+        factor, _unit = choose_money_unit(max(map(abs, npv)), currency)
+        low, middle, high, promised = (
+            format_amount(round(end * factor, 0) / factor, is_signed=True) for end in (*npv, before[1])
+        )
         yield _(
-            "The 3-year NPV is {middle} {unit} ({low} to {high}), at the margin per customer that the "
+            "The 3-year NPV is {middle} ({low} to {high}), at the margin per customer that the "
             "scenario assumed; the forecast was {promised}."
-        ).format(middle=middle, unit=unit, low=low, high=high, promised=format_signed(before[1] * factor))
+        ).format(middle=append_unit(middle, format_currency(currency)), low=low, high=high, promised=promised)
         return
     cost = sum(forecast.cost for forecast in forecasts)
     if not cost or forecasts[0].earned:

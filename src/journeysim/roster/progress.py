@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from journeysim.answer.wording.figures import format_entered_money
 from journeysim.journey.checks.day_texts import format_day_key
 from journeysim.language import _, join_sentences
 from journeysim.roster.roster_problem import RosterPlan
 from journeysim.roster.shifts import RosterDayKind
 from journeysim.roster.summary import format_shifts
+from journeysim.utils.quantities import format_entered_money
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from journeysim.answer.decision.records import Terms
 from journeysim.answer.recommendation import for_a_year, list_map_warnings
 from journeysim.answer.remarks import format_horizon
 from journeysim.answer.wording.figures import quote_name
-from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
+from journeysim.answer.wording.search_phrases import format_weekday
 from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
 from journeysim.journey.calendar.days import format_span
@@ -33,8 +33,9 @@ from journeysim.roster.map_file import list_scenario_edits, write_shifts
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 from journeysim.scenario.loading.scenario_loader import is_scenario
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.quantities import format_duration, format_percent_floor
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
-from journeysim.utils.units import format_duration, format_time
+from journeysim.utils.units import format_time
 
 if TYPE_CHECKING:
     from journeysim.answer.decision.records import Finding

@@ -15,6 +15,7 @@ from html import escape
 from typing import Any, Protocol
 
 from journeysim.language import lazy_format, use_language
+from journeysim.utils.quantities import choose_time_unit, format_number
 
 Progress = Callable[[int, int], None]
 """A callback that receives the finished and total numbers of replications."""
@@ -26,8 +27,6 @@ BAR_DELAY_SECONDS = 0.5
 """No progress bar is shown for a run that finishes within this time."""
 
 _MIN_MEASUREMENT_SECONDS = 1.0
-_MINUTE = 60
-_HOUR = 3600
 _BAR_WIDTH = 20
 
 
@@ -207,11 +206,9 @@ def format_time_left(seconds: float | None) -> str:
     """Format a rounded remaining time such as ", about 3 min left"; empty if unknown or almost zero."""
     if seconds is None or seconds < 0.5:
         return ""
-    if seconds < 1.5 * _MINUTE:
-        return lazy_format(", about {} s left", max(1, round(seconds)))
-    if seconds < 1.5 * _HOUR:
-        return lazy_format(", about {} min left", round(seconds / _MINUTE))
-    return lazy_format(", about {:.1f} h left", seconds / _HOUR)
+    unit_min, text = choose_time_unit(seconds / 60)
+    number = format_number(max(seconds / 60 / unit_min, 1), int(unit_min > 1))
+    return lazy_format(", about {} left", lazy_format(text, n=number))
 
 
 def _detect_display() -> ProgressDisplay | None:

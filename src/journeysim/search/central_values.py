@@ -26,8 +26,8 @@ from journeysim.search.parameters import (
     PerturbationMode,
     PerturbedValue,
     VariableParameter,
-    format_compact,
 )
+from journeysim.utils.quantities import format_significant
 
 _MAP_FACTORS = {
     "volume_factor": "map.arrivals",
@@ -97,7 +97,7 @@ class FittedParameter(VariableParameter):
         if perturbation.mode in (PerturbationMode.TO, PerturbationMode.PLUS) or not self.can_multiply:
             return self.written.perturb(option, perturbation)
         factor = perturbation.apply(1.0)
-        return PerturbedValue({self.path: f"{factor - 1:+.9%}"}, f"× {format_compact(factor)}")
+        return PerturbedValue({self.path: f"{factor - 1:+.9%}"}, f"× {format_significant(factor)}")
 
 
 def _list_fitted_paths(scenario: Scenario) -> set[str]:

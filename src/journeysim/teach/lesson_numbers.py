@@ -29,6 +29,7 @@ from journeysim.teach.playback import (
     simulate_playback_day,
     simulate_resolved_cases,
 )
+from journeysim.utils.quantities import format_count
 
 SEEDS = range(1, 21)
 """Random seeds of the 20 days whose median defines a typical day."""
@@ -197,9 +198,7 @@ def fill_placeholders(text: str, results: LessonResults, option: str = "", today
 
 def format_ratio(ratio: float) -> str:
     """Format a ratio for a lesson, such as ``3.5``, ``3`` or ``12``."""
-    if ratio == inf:
-        return "∞"
-    return f"{ratio:.2g}" if ratio < 10 else f"{ratio:,.0f}"
+    return "∞" if ratio == inf else format_count(ratio)
 
 
 def format_lesson_metric(name: str, value: float) -> str:

@@ -1,4 +1,4 @@
-"""Helpers that belong to no subject: units, atomic writes, tables of text, colours, caching and Python names.
+"""Helpers that belong to no subject: units, styles of numbers, files, tables of text, colours and caching.
 
 ``code_inventory`` identifies a user's code, and ``code_pickling`` copies it.
 

@@ -25,10 +25,10 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "answer.estimates.uncertainty": "GainDistribution",
         "answer.finished_run": "open_run run run_scenario run_variants",
         "answer.metric_columns": (
-            "MISSING_CELL MetricColumn NET_VALUE NPV_COLUMN SEGMENT_COLUMNS STAFF_COLUMNS "
-            "TOUCHPOINT_COLUMNS WAIT add_full_stop amount build_column choose_decimals choose_money_unit "
-            "describe_main_results find_largest_amount format_currency format_difference format_money "
-            "format_name_preview format_number format_part_name format_with_interval has_values_to_show "
+            "MetricColumn NET_VALUE NPV_COLUMN SEGMENT_COLUMNS STAFF_COLUMNS "
+            "TOUCHPOINT_COLUMNS WAIT add_full_stop amount build_column choose_decimals "
+            "describe_main_results find_largest_amount format_difference "
+            "format_name_preview format_part_name format_with_interval has_values_to_show "
             "select_headline_columns"
         ),
         "answer.recommendation": (
@@ -54,10 +54,14 @@ FORMER_EXPORTS: dict[str, dict[str, str]] = {
         "answer.variant_comparison": "VariantComparison",
         "answer.variant_runs": "compare",
         "answer.wording.figures": (
-            "choose_npv_scale format_change format_entered_money format_exclusion format_level format_need "
-            "format_option_npv format_range_heading format_signed format_target format_value"
+            "choose_npv_scale format_change format_exclusion format_level format_need "
+            "format_option_npv format_range_heading format_target format_value"
         ),
         "answer.wording.sentences": "TechnicalNote phrase_findings",
+        "utils.quantities": (
+            "MISSING_CELL choose_money_unit format_currency format_entered_money format_money format_number "
+            "format_signed"
+        ),
         "utils.text_tables": "DataTable",
     },
     "branch": {

@@ -1,4 +1,4 @@
-"""Units of time: the integer ticks used by the simulation, and formatting of times and durations.
+"""Units of time: the integer ticks used by the simulation, and formatting of times of day.
 
 A tick is 2**-20 minutes (57 microseconds). Integer ticks add without rounding, so the order of addition does
 not matter. This is why results are identical across engines, chunk sizes and machines.
@@ -6,13 +6,10 @@ not matter. This is why results are identical across engines, chunk sizes and ma
 
 from __future__ import annotations
 
-import math
 from datetime import date
 
 import numpy as np
 from numpy.typing import NDArray
-
-from journeysim.language import _, gettext_noop
 
 FloatArray = NDArray[np.float64]
 IntArray = NDArray[np.int64]
@@ -61,20 +58,3 @@ def format_time(minute: int) -> str:
 def format_end_time(minute: int) -> str:
     """Format an end time in minutes after midnight as ``HH:MM``, showing midnight as ``24:00``."""
     return "24:00" if minute == MINUTES_PER_DAY else format_time(minute)
-
-
-_DISPLAY_UNITS = (
-    (MINUTES_PER_DAY, gettext_noop("{n} days"), 2),
-    (60, gettext_noop("{n} h"), 2),
-    (1, gettext_noop("{n} min"), 1),
-)
-"""The display units as (length in minutes, template, smallest number shown in that unit)."""
-
-
-def format_duration(minutes: float) -> str:
-    """Format a configured duration, such as a target wait, in a suitable unit: ``20 s``, ``1.5 min``."""
-    for unit_min, text, minimum in _DISPLAY_UNITS:
-        number = minutes / unit_min
-        if number >= minimum and math.isclose(number, round(number, 2)):
-            return _(text).format(n=f"{number:g}")
-    return _("{n} s").format(n=f"{minutes * 60:.6g}")

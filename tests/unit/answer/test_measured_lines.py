@@ -12,7 +12,7 @@ from tests.support.small_branch import small_scenario
 from journeysim.answer.remarks import describe_measured_gaps
 from journeysim.branch import compare_with_measurements
 from journeysim.scenario.loading.scenario_loader import parse_scenario
-from journeysim.utils.units import format_duration
+from journeysim.utils.quantities import format_duration
 
 SERVICE = "touchpoints.counter.service_time.gamma.mean"
 

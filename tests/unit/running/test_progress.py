@@ -76,7 +76,7 @@ def test_bar_shows_title_progress_and_remaining_time(clock):
     steps = [(5, "replications", 0, 10), (20, "replications", 2, 10)]
     text = shown("[/red] Name", None, clock, steps)
     assert "[/red] Name" in text
-    assert "2/10 simulations, about 80 s left" in text
+    assert "2/10 simulations, about 1 min left" in text
 
 
 def test_remaining_time_is_capped_by_the_time_limit(clock):

@@ -55,4 +55,4 @@ def test_close_alternative_branch_is_named():
 
 def test_insufficient_budget_names_the_cheapest_helpful_option():
     text = " ".join(format_allocation(RANKING, best_for(RANKING, 50), ()).split())
-    assert "The cheapest is 0, Carlow, at 90.0 EUR a year." in text
+    assert "The cheapest is 0, Carlow, at 90 EUR a year." in text

@@ -14,7 +14,7 @@ from journeysim.language import use_language
 from journeysim.report import write_workbook
 from journeysim.report.html.notebook import notebook_html
 from journeysim.report.html.page import report_html
-from journeysim.utils.units import format_duration
+from journeysim.utils.quantities import format_duration
 
 
 @pytest.mark.parametrize(

@@ -50,6 +50,10 @@ class Money(float):
     """An amount of money, which is shown rounded and without its sign."""
 
 
+class EstimatedMoney(Money):
+    """An amount that varies so much between simulations that it is shown with only two digits."""
+
+
 class EnteredMoney(float):
     """An amount of money that the user entered, which is shown in full and without its sign."""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT
@@ -15,23 +15,24 @@ from journeysim.answer.estimates.comparison import (
 )
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import LAST_VISIT, MIN_WHOLE_AMOUNT, Row, read_row
-from journeysim.answer.metric_columns import format_currency, format_part_name, format_scoped_name
+from journeysim.answer.metric_columns import format_part_name, format_scoped_name
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.wording.figures import (
-    UNCERTAIN_MARK,
-    format_amount,
-    format_need,
-    format_signed,
-    format_target,
-    quote_name,
-)
+from journeysim.answer.wording.figures import UNCERTAIN_MARK, format_need, format_target, quote_name
 from journeysim.branch.demand.paths import compute_queueing_share
 from journeysim.catalogue.metric_table import MetricEntry
-from journeysim.language import LocalisedText, _, get_language, gettext_noop, translate_plural
+from journeysim.language import LocalisedText, _, get_language, gettext_noop
 from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.statistics import finite_or_none
+from journeysim.utils.quantities import (
+    format_amount,
+    format_currency,
+    format_months,
+    format_number,
+    format_share,
+    format_signed,
+)
 from journeysim.utils.units import WEEKDAYS
 
 _CHANGES = (BY_WORD_OF_MOUTH, "retained_by_word_of_mouth", NPV_BY_WORD_OF_MOUTH, *NPV_PARTS)
@@ -73,7 +74,12 @@ class AnswerRow:
     spare: int = 0  # in an answer that is too long, the rows with the highest number go; never those with 0
     is_asked: bool = False
     shares: Mapping[str, float] = field(default_factory=dict)  # by option, if it is a part of an amount
+    narrow: Mapping[str, Cell] = field(default_factory=dict)  # abbreviated cells, for a table without room
     rest: AnswerRow | None = None  # after a breakdown's last part, the sum of those that can be spared
+
+    def abbreviate(self) -> AnswerRow:
+        """Return the row with any narrower cells, such as "+80k to +230k"."""
+        return replace(self, cells={**self.cells, **self.narrow})
 
     def format_with_share(self, option: str) -> str:
         """Return the text of an option's cell with any share of the total, such as "43 (15%)"."""
@@ -81,8 +87,7 @@ class AnswerRow:
         if not (share > 0 and round(cell.value, self.decimals) > 0):
             return cell.text
         figure, mark, _end = cell.text.partition(UNCERTAIN_MARK)
-        percent = f"{share:.0%}" if round(100 * share) else "<1%"
-        return f"{figure} ({percent}){mark}"
+        return f"{figure} ({format_share(share)}){mark}"
 
     def to_document(self) -> dict[str, Any]:
         """Return the row as JSON-compatible data."""
@@ -164,11 +169,6 @@ def _name_base(ranking: Ranking, row: Row) -> str:
     return _("{place} (all visits)") if row.base == "visits" else _("{place} (of those who queue)")
 
 
-def format_months(months: int) -> str:
-    """Return a number of months with its unit."""
-    return translate_plural("{n} month", "{n} months", months).format(n=months)
-
-
 def locate_row(row: Row) -> str:
     """Return the words that limit a row to its place, time or group of records."""
     return _(" for {name}").format(name=quote_name(row.group[1])) if row.group else format_place(row.key)
@@ -201,7 +201,7 @@ def format_figure(row: Row, level: float) -> str:
         return format_amount(row.round_level(level), is_signed=level < 0 or row.key.metric in _CHANGES)
     if row.key.metric in _CHANGES or round(level, row.decimals) < 0:
         return format_signed(level, row.decimals)
-    return f"{level:z,.{row.decimals}f}" + "%" * (row.figure.unit == "share")
+    return format_number(level, row.decimals) + "%" * (row.figure.unit == "share")
 
 
 def format_cell(row: Row, option: str) -> Cell:
@@ -215,8 +215,3 @@ def format_cell(row: Row, option: str) -> Cell:
         return Cell(_("other mix"), level)
     judgement = row.classify(option)
     return Cell(format_figure(row, level) + UNCERTAIN_MARK * (judgement == "uncertain"), level, judgement)
-
-
-def format_customers(count: float) -> str:
-    """Format a daily number of customers, with one significant digit if it is below one."""
-    return f"{count:,.0f}" if count >= 1 else f"{count:.1g}"

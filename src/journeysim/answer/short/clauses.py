@@ -9,13 +9,14 @@ from typing import NamedTuple
 
 from journeysim.answer.estimates.comparison import BACKLOG
 from journeysim.answer.estimates.rows import Row
-from journeysim.answer.metric_columns import add_full_stop, format_currency
-from journeysim.answer.short.cells import format_figure, format_months, locate_row, name_row
+from journeysim.answer.metric_columns import add_full_stop
+from journeysim.answer.short.cells import format_figure, locate_row, name_row
 from journeysim.answer.short.ranking import Ranking
-from journeysim.answer.wording.figures import append_unit, format_amount, format_need, quote_name
+from journeysim.answer.wording.figures import format_need, quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _, capitalise, gettext_noop
 from journeysim.language.illustration import mark_illustration
+from journeysim.utils.quantities import append_unit, format_amount, format_currency, format_months
 
 MAX_WORDS, MAX_FIGURES = 45, 6
 _NAME, _FIGURE = re.compile(r'".*?"|“.*?”'), re.compile(r"\d+(?:[-.,:]\d+)*")
@@ -83,7 +84,7 @@ def format_with_unit(ranking: Ranking, row: Row, level: float) -> str:
 
 def format_sum(ranking: Ranking, amount: float, *, is_signed: bool = False) -> str:
     """Format an amount with its currency."""
-    return append_unit(format_amount(amount, is_signed=is_signed), format_currency(ranking.card.currency))
+    return format_amount(amount, ranking.card.currency, is_signed=is_signed)
 
 
 def format_horizon(months: int) -> str:

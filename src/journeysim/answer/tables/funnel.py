@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from math import inf
 from typing import Literal
 
 from journeysim.answer.estimates.compared_run import ComparedRun
@@ -13,6 +14,7 @@ from journeysim.answer.tables.flow_rounding import Loss, Station, round_flow
 from journeysim.answer.wording.figures import format_need
 from journeysim.branch.model.funnel import format_exit_name, format_unserved_cause
 from journeysim.language import _, gettext_noop, translate_name
+from journeysim.utils.quantities import format_mean_count
 from journeysim.utils.text_tables import DataTable, wrap_heading
 
 FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
@@ -49,7 +51,9 @@ class FunnelRow:
         """The daily number and percentage of customers at this stage, as text for each option."""
         percentages = self.percentages or [round(100 * share) for share in self.shares]
         return [
-            (_format_cases(cases), f"{percentage}%" if percentage else "<1%") if cases else ("0", "")
+            (format_mean_count(cases, whole_from=inf), f"{percentage}%" if percentage else "<1%")
+            if cases
+            else ("0", "")
             for cases, percentage in zip(self.cases_per_day, percentages, strict=True)
         ]
 
@@ -178,9 +182,3 @@ def _list_exit_causes(run: ComparedRun) -> Iterator[tuple[str, str, FunnelRowKin
         yield name, label.format(name=name), kind or "unnamed"
     yield "other", _("served, with no named outcome"), "unnamed"
     yield withdrawn, _(_BUILT_IN_LOSSES[withdrawn]), "loss"
-
-
-def _format_cases(cases: float) -> str:
-    if cases < 0.05:
-        return "<0.1"
-    return f"{cases:,.1f}"

@@ -15,8 +15,8 @@ from journeysim.answer.estimates.effects import MEAN_WAIT
 from journeysim.answer.metric_columns import build_column, format_estimate_cells
 from journeysim.language import _, translate_name
 from journeysim.market.settings import add_months
+from journeysim.utils.quantities import format_duration
 from journeysim.utils.text_tables import DataTable, wrap_heading
-from journeysim.utils.units import format_duration
 
 _HEADING_WIDTH = 18
 _RETENTION_SCHEMA = pl.Schema({"option": str, "month": int, "mean": float, "low": float, "high": float})

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import numpy as np
-
 from journeysim.answer.estimates.break_even import BreakEven, BreakEvenStatus, compute_effect_size
 from journeysim.answer.wording.figures import FormattedRange
 from journeysim.language import _, gettext_noop
+from journeysim.utils.quantities import format_significant
 
 _TEMPLATES = {
     "churn_factor": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
@@ -44,7 +43,7 @@ def _format_fraction(found: BreakEven, fraction: float) -> str:
     size = fraction if others else abs(fraction * compute_effect_size(first))
     factor, unit = (1, "") if first.effect == "stars" and not others else (100, "%")
     digits = 3 if fraction == 1 else 2
-    return np.format_float_positional(size * factor, digits, fractional=False, trim="-") + unit
+    return format_significant(size * factor, digits) + unit
 
 
 def _state_with_terminal_value(found: BreakEven) -> list[str]:

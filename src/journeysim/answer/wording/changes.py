@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from journeysim.answer.decision.findings.changes import compare_definitions, to_finding
 from journeysim.answer.decision.records import Finding
-from journeysim.answer.metric_columns import add_full_stop, format_currency, format_name_preview
+from journeysim.answer.metric_columns import add_full_stop, format_name_preview
 from journeysim.answer.wording.figures import format_need, quote_name
 from journeysim.answer.wording.phrases import join_all
 from journeysim.answer.wording.settings import (
@@ -37,6 +37,7 @@ from journeysim.scenario.effects.values_in_effect import (
     to_typed_value,
 )
 from journeysim.scenario.scenario import Option, Scenario
+from journeysim.utils.quantities import format_amount
 
 CHANGE_PHRASES = {
     "more_staff": gettext_noop("{group} raised from {today} to {value}"),
@@ -104,8 +105,11 @@ def describe_terms(scenario: Scenario, option: Option) -> Iterator[str]:
 def describe_costs(option: Option) -> list[str]:
     """Say which costs an option has besides its staff."""
     costs = {_("costs {amount} a year"): option.cost_per_year, _("costs {amount} once"): option.cost_once}
-    currency = format_currency(option.journey.currency)
-    return [text.format(amount=f"{cost:,.0f} {currency}".strip()) for text, cost in costs.items() if cost]
+    return [
+        text.format(amount=format_amount(round(cost, 0), option.journey.currency, is_signed=cost < 0))
+        for text, cost in costs.items()
+        if cost
+    ]
 
 
 def describe_map_differences(first: Journey, other: Journey, ignored: Sequence[str] = ()) -> list[str]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Mapping, Sequence
 from datetime import date
 
@@ -12,17 +11,13 @@ from journeysim.catalogue.metric_table import METRICS
 from journeysim.journey.checks.day_texts import format_date_range, format_day_key
 from journeysim.journey.checks.duties import describe_violations
 from journeysim.language import _, get_language, gettext_noop, join_sentences, translate_lazy, translate_name
+from journeysim.utils.quantities import format_percent_floor
 from journeysim.utils.units import WEEKDAYS
 
 
 def format_weekday(day: date) -> str:
     """Format a date of a weekly roster, such as "Mon 02-01"."""
     return f"{format_day_key(WEEKDAYS[day.weekday()])} {day:%m-%d}"
-
-
-def format_percent_floor(share: float) -> str:
-    """Format a share as a percentage, rounding down so that 79.6% does not appear to meet 80%."""
-    return f"{math.floor(100 * share + 1e-9)}%"
 
 
 def _list_places(places: Sequence[str]) -> str:

@@ -9,6 +9,7 @@ from journeysim.answer.metric_columns import format_name_preview
 from journeysim.answer.wording.figures import format_need
 from journeysim.answer.wording.phrases import Phrase, join_all
 from journeysim.language import _, gettext_noop, translate_plural
+from journeysim.utils.quantities import format_percent
 
 STATE_PHRASES: Mapping[str, str | Phrase] = {
     "assumed_states": Phrase(
@@ -70,9 +71,9 @@ def describe_state(
     """Describe a state's effects, such as "customers in the state Borrower leave half as often"."""
     churn = _describe_factor(churn_factor, _CHURN)
     if churn_per_year is not None:
-        churn = _("leave at a rate of {share} a year").format(share=_format_share(churn_per_year))
+        churn = _("leave at a rate of {share} a year").format(share=format_percent(churn_per_year))
     visits = _("visit {share} less often") if visit_factor else _("no longer visit")
-    visits = visits.format(share=_format_share(1 - visit_factor)) if visit_factor < 1 else ""
+    visits = visits.format(share=format_percent(1 - visit_factor)) if visit_factor < 1 else ""
     effects = join_all([*filter(None, (churn, _describe_factor(margin_factor, _MARGIN), visits))])
     if months is not None:
         template = translate_plural("{effects} for {n} month", "{effects} for {n} months", months)
@@ -89,8 +90,4 @@ def _describe_factor(factor: float, templates: tuple[str, ...]) -> str:
     """Return the first of the templates that fits a factor, or nothing for a factor of 1."""
     fits = factor == 0, factor == 0.5, factor == 2, factor < 1, factor < 2, True
     text = _(templates[fits.index(True)])
-    return "" if factor == 1 else text.format(share=_format_share(abs(factor - 1)), factor=f"{factor:,.4g}")
-
-
-def _format_share(share: float) -> str:
-    return f"{100 * share:.3g}%"
+    return "" if factor == 1 else text.format(share=format_percent(abs(factor - 1)), factor=f"{factor:,.4g}")

@@ -8,11 +8,7 @@ from collections.abc import Callable, Mapping
 from journeysim.answer.estimates.workloads import MIN_WORKLOAD_CHANGE, Levels
 from journeysim.answer.wording.phrases import Phrase, join_clauses
 from journeysim.language import _, gettext_noop
-
-
-def format_daily(number: float) -> str:
-    """Format a number of customers or files a day, with decimals if it is small."""
-    return f"{number:,.{0 if number >= 10 or not number else 1 if number >= 0.1 else 2}f}"
+from journeysim.utils.quantities import format_mean_count
 
 
 def _format_levels(format_number: Callable[[float], str]) -> Callable[[Levels], str]:
@@ -27,9 +23,9 @@ def _format_levels(format_number: Callable[[float], str]) -> Callable[[Levels], 
     return format_levels
 
 
-_VOLUME = {"n": _format_levels(format_daily)}
+_VOLUME = {"n": _format_levels(format_mean_count)}
 _WORK = {"hours": _format_levels("{:,.0f}".format), "utilisation": _format_levels("{:.0%}".format)}
-_GROWTH = {"growth_per_day": format_daily}
+_GROWTH = {"growth_per_day": format_mean_count}
 
 WORK_PHRASES: Mapping[str, str | Phrase] = {
     # The largest change
@@ -95,7 +91,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "waiting_files": Phrase(
         gettext_noop("{place}: on average {backlog} files wait; the {team} are {busy} busy"),
-        formats={"backlog": format_daily},
+        formats={"backlog": format_mean_count},
     ),
     "backlog_clears": gettext_noop(
         "the backlog at {place} peaks at about {files} files on {peak}, and clears on {cleared}"

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
 
+from journeysim.answer.metric_columns import format_estimate
 from journeysim.calibration.validation.backtest import GAVE_UP, WAIT_S
 from journeysim.calibration.validation.case_backtest import CaseVerdict
 from journeysim.calibration.validation.judgement import Closeness, by_row, over_days
@@ -21,6 +22,7 @@ from journeysim.language import (
     translate_lazy,
 )
 from journeysim.statistics import Estimate
+from journeysim.utils.quantities import format_number
 from journeysim.utils.text_tables import DataTable, wrap_text
 from journeysim.utils.units import FloatArray
 
@@ -97,17 +99,18 @@ def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts:
 
 def _format_accuracy(verdict: Verdict) -> list[str]:
     """Format a table of the errors in mean wait and abandonment rate, overall and by hour."""
-    test, unit, wait = verdict.test, *_choose_wait_format(verdict)
+    test, unit = verdict.test, verdict.wait_unit
     title = _("queue length") if test.of_displays else _("mean wait, {}").format(_(unit))
-    measures = [(title, verdict.wait, WAIT_S, wait)]
+    measures = [(title, verdict.wait, WAIT_S, 1 / 60 if unit == "min" else 1)]
     if test.gives_up:
-        measures.append((_("abandoned, %"), verdict.gave_up, GAVE_UP, _format_percent))
+        measures.append((_("abandoned, %"), verdict.gave_up, GAVE_UP, 100))
     rows, rescaled = [], []
-    for name, accuracy, measure, formatter in measures:
-        errors = [formatter(error) for error in accuracy.errors]
-        observed, simulated = formatter(accuracy.observed), formatter(accuracy.simulated)
+    for name, accuracy, measure, factor in measures:
+        at_own_level = Closeness.of(test, measure, test.at_own_level).simulated
+        values = (accuracy.observed, accuracy.simulated, at_own_level, *accuracy.errors)
+        observed, simulated, own, *errors = (format_number(value * factor, 1) for value in values)
         rows.append([name, observed, simulated, _format_relative_error(accuracy.off_by), *errors])
-        rescaled.append(f"{name} {formatter(Closeness.of(test, measure, test.at_own_level).simulated)}")
+        rescaled.append(f"{name} {own}")
     head = (
         "",
         _("recorded"),
@@ -174,25 +177,23 @@ def _format_wait_table(
     arrivals : the number of customers at each index.
     sum_axis : the axis of the backtest's arrays to sum over.
     """
-    test, unit, wait = verdict.test, *_choose_wait_format(verdict)
+    test, unit = verdict.test, verdict.wait_unit
     observed, simulated = (waits.sum(axis=sum_axis) for waits in (test.observed, test.simulated))
     wait_heading = (
         _("queue length:\nrecorded") if test.of_displays else _("wait, {}:\nrecorded").format(_(unit))
     )
-    measures = [(wait_heading, WAIT_S, wait)]
+    measures = [(wait_heading, WAIT_S, 1 / 60 if unit == "min" else 1)]
     if test.gives_up:
-        measures.append((_("abandoned, %:\nrecorded"), GAVE_UP, _format_percent))
+        measures.append((_("abandoned, %:\nrecorded"), GAVE_UP, 100))
     lines = []
     for name, at in rows.items():
         cells = [name, f"{arrivals[at]:,.0f}"]
-        for _title, measure, formatter in measures:
+        for _title, measure, factor in measures:
             recorded = over_days(observed[:, :, at], measure)
             cells += [
-                _format_with_half_width(
-                    recorded.limit_to_share() if measure == GAVE_UP else recorded, formatter
-                )
+                format_estimate(recorded.limit_to_share() if measure == GAVE_UP else recorded, factor, 1),
+                format_number(by_row(simulated.sum(axis=1), measure)[at] * factor, 1),
             ]
-            cells += [formatter(float(by_row(simulated.sum(axis=1), measure)[at]))]
         lines.append(cells)
     heads = [part for heading, *_rest in measures for part in (heading, _("simulated"))]
     return DataTable(title, (row_heading, _("customers"), *heads), lines).format_lines()
@@ -211,28 +212,6 @@ def _describe_worst_hours(verdict: Verdict) -> list[str]:
         else gettext_noop("The hours {} account for {:.0%} of the error in waits.")
     )
     return [translate_lazy(lazy_format(sentence, join_names(verdict.hours_text), verdict.worst_share))]
-
-
-def _choose_wait_format(verdict: Verdict) -> tuple[str, Callable[[float], str]]:
-    """Return the display unit of waits and a function that formats seconds in that unit."""
-    if verdict.wait_unit == "min":
-        return "min", lambda seconds: _format_number(seconds / 60)
-    return verdict.wait_unit, _format_number
-
-
-def _format_percent(share: float) -> str:
-    return _format_number(100 * share)
-
-
-def _format_number(value: float) -> str:
-    return f"{value:.1f}" if math.isfinite(value) else "-"
-
-
-def _format_with_half_width(estimate: Estimate, formatter: Callable[[float], str]) -> str:
-    half = estimate.half_width
-    if estimate.is_cut_off:
-        return f"{formatter(estimate.mean)} ({formatter(estimate.low)}–{formatter(estimate.high)})"
-    return formatter(estimate.mean) + (f" ± {formatter(half)}" if math.isfinite(half) else "")
 
 
 def _format_relative_error(estimate: Estimate) -> str:

@@ -6,14 +6,7 @@ from collections.abc import Iterator
 from itertools import product
 from math import inf
 
-from journeysim.cli.texts.phrases import (
-    Line,
-    describe_settings,
-    format_number,
-    format_share,
-    group_alike,
-    list_alternatives,
-)
+from journeysim.cli.texts.phrases import Line, describe_settings, group_alike, list_alternatives
 from journeysim.cli.texts.step_lines import UNSERVED_ROUTES
 from journeysim.journey.checks.outcomes import iter_reachable_rules
 from journeysim.journey.expected.endings import compute_endings
@@ -26,6 +19,7 @@ from journeysim.journey.expected.routes import (
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, CaseOutcome, find_reachable_nodes, parse_time_limit
 from journeysim.language import _, gettext_noop, translate_name, translate_plural
+from journeysim.utils.quantities import format_count, format_days, format_percent
 
 _KINDS = {"success": gettext_noop("counted as a success"), "loss": gettext_noop("counted as a loss")}
 _OUTCOME_PHRASES = {
@@ -47,16 +41,16 @@ def describe_cases(journey: Journey) -> Iterator[Line]:
         "withdrawn": _("withdrawn"),
     }
     endings = _("; ").join(
-        f"{format_share(shares[name])} {reserved.get(name) or translate_name(name)}"
+        f"{format_percent(shares[name], 2)} {reserved.get(name) or translate_name(name)}"
         for name in sorted(shares, key=lambda name: -shares[name])
     )
     text = translate_plural(
         "{n} contact each; without queues, they end as {endings}",
         "{n} contacts each; without queues, they end as {endings}",
-        1 if format_number(contacts) == "1" else 2,
+        1 if format_count(contacts) == "1" else 2,
     )
     if shares:
-        yield Line(text.format(n=format_number(contacts), endings=endings))
+        yield Line(text.format(n=format_count(contacts), endings=endings))
     rules = [rule for point in journey.touchpoints.values() for rule in point.rules]
     returns = (point.get_rules(key) for point in journey.touchpoints.values() for key in UNSERVED_ROUTES)
     if any(rule.after is not None for route in returns for rule in route):
@@ -88,7 +82,7 @@ def _describe_need(journey: Journey, name: str) -> Iterator[str]:
 def _format_limit(limit: str, start: str | None) -> str:
     days, is_working = parse_time_limit(limit)
     if is_working:
-        time = translate_plural("{days} working day", "{days} working days", days).format(days=days)
+        time = format_days(days, in_working_days=True)
     else:
         time = translate_plural("{days} calendar day", "{days} calendar days", days).format(days=days)
     text = _("{time} of completing {step}") if start else _("{time} of the first contact")

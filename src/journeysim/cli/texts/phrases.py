@@ -20,8 +20,9 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import to_day_keys
 from journeysim.journey.yaml.document import Loc, format_loc
 from journeysim.journey.yaml.keys import get_facts
-from journeysim.language import _, gettext_noop, translate_name, translate_plural
-from journeysim.utils.units import MINUTES_PER_DAY, format_duration, format_time
+from journeysim.language import _, gettext_noop, translate_name
+from journeysim.utils.quantities import format_mean_duration, format_percent
+from journeysim.utils.units import format_time
 
 Kinds = list[tuple[str, str]]
 """Combinations of a segment and a need."""
@@ -121,7 +122,7 @@ def describe_settings(
         "signed": "{:+g}".format,
         "share": lambda share: f"{100 * share:g}%",
         "money": lambda amount: f"{amount:,.10g} {journey.currency}".strip(),
-        "time": format_minutes,
+        "time": format_mean_duration,
         "name": translate_name,
         "names": list_briefly,
         "channel": name_channel,
@@ -144,17 +145,7 @@ def list_all_kinds(journey: Journey) -> Kinds:
     return [*product(journey.segments, journey.needs)]
 
 
-def format_number(number: float) -> str:
-    """Round an expected number."""
-    return f"{number:,.0f}" if number >= 10 else f"{number:.2g}"
-
-
-def format_share(share: float) -> str:
-    """Round an expected share to a percentage."""
-    return f"{format_number(round(100 * share, 1))}%"
-
-
-def format_range(ascending: Iterable[str]) -> str:
+def format_extremes(ascending: Iterable[str]) -> str:
     """Return the first and the last value with their unit once, or only one if they read the same."""
     low, *higher = dict.fromkeys(ascending)
     if not higher:
@@ -165,20 +156,11 @@ def format_range(ascending: Iterable[str]) -> str:
     return _("{low} to {high}").format(low=low, high=higher[-1])
 
 
-def format_minutes(minutes: float) -> str:
-    """Format a duration, rounded in the unit in which it is shown."""
-    if minutes < 0:
-        return f"-{format_minutes(-minutes)}"
-    if minutes == MINUTES_PER_DAY:
-        return translate_plural("{n} day", "{n} days", 1).format(n=1)
-    unit = next(
-        (unit for unit in (MINUTES_PER_DAY, 60) if minutes >= 2 * unit), 1 if minutes >= 1 else 1 / 60
-    )
-    return format_duration(float(f"{minutes / unit:.3g}") * unit)
-
-
 def format_lengths(
-    duration: Distribution, kinds: Kinds, usual: str = "gamma", form: Callable[[float], str] = format_minutes
+    duration: Distribution,
+    kinds: Kinds,
+    usual: str = "gamma",
+    form: Callable[[float], str] = format_mean_duration,
 ) -> str:
     """Format the means of a duration, and its spread unless that is the ``usual`` one of a plain duration."""
     means = _format_means(duration, kinds, form)
@@ -213,13 +195,13 @@ def _describe_spread(duration: Distribution, usual: str, form: Callable[[float],
     if family == "mixture":
         is_even = all(part.of.constant is not None and part.share == params[0].share for part in params)
         if is_even:  # a range of whole days
-            return format_range(map(form, sorted(part.of.constant for part in params)))
+            return format_extremes(map(form, sorted(part.of.constant for part in params)))
         parts = ((part.share, format_lengths(part.of, [("", "")], "constant", form)) for part in params)
-        return list_briefly(f"{format_share(share)} {text}" for share, text in parts)
+        return list_briefly(f"{format_percent(share, 2)} {text}" for share, text in parts)
     if family == "empirical":
         return _("as observed in {file}").format(file=params.file) if params.file else _("as observed")
     if family in ("uniform", "triangular"):
-        text = format_range(map(form, (params.low_min, params.high_min)))
+        text = format_extremes(map(form, (params.low_min, params.high_min)))
         if family == "uniform":
             return text
         return _("{range}, most often {time}").format(range=text, time=form(params.mode_min))
@@ -263,7 +245,7 @@ def _summarise_timetable(entries: list[tuple[Any, dict[Any, Any]]], form: Callab
     """Give the range and the peak of a timetable of numbers, and the first entries of any other."""
     if not all(isinstance(value, int | float) for value, _entry in entries):
         return list_briefly(format_timetable(entry, form) for _value, entry in entries)
-    values = format_range(map(form, sorted(value for value, _entry in entries)))
+    values = format_extremes(map(form, sorted(value for value, _entry in entries)))
     _highest, peak = max(entries, key=lambda entry: entry[0])
     text = _("{n} entries of {range}; peak: {entry}")
     return text.format(range=values, n=len(entries), entry=format_timetable(peak, form))
@@ -275,6 +257,6 @@ def format_file(section: BaseModel, *omitted: str) -> str:
     return add_details(keys.pop("file"), (f"{key}: {format_inline_value(keys[key])}" for key in keys))
 
 
-def format_days(days: str | Iterable[str]) -> str:
+def list_days(days: str | Iterable[str]) -> str:
     """Format one set of days, such as ``mon-fri``, or a list of them."""
     return list_briefly(map(format_days_heading, to_day_keys(days)))

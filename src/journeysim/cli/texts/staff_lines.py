@@ -8,15 +8,14 @@ from journeysim.cli.texts.phrases import (
     Line,
     add_details,
     describe_settings,
-    format_days,
+    format_extremes,
     format_file,
-    format_minutes,
-    format_range,
     format_timetable,
     group_alike,
     join_alternatives,
     join_clauses,
     list_briefly,
+    list_days,
 )
 from journeysim.journey.calendar.days import format_span
 from journeysim.journey.schema.model import Journey
@@ -25,6 +24,7 @@ from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift
 from journeysim.language import _, gettext_noop, translate_name, translate_plural
 from journeysim.tables.cell_dates import Span
+from journeysim.utils.quantities import format_mean_duration
 from journeysim.utils.units import MINUTES_PER_DAY, format_end_time, format_time
 
 _GROUP_PHRASES = {
@@ -70,7 +70,7 @@ def _describe_roster(journey: Journey, name: str) -> Iterator[str]:
         size = translate_plural("{n} machine", "{n} machines", counts[-1])
     else:
         size = translate_plural("{n} person on duty", "{n} people on duty", counts[-1])
-    yield size.format(n=format_range(map(str, counts)))
+    yield size.format(n=format_extremes(map(str, counts)))
     if isinstance(group.count, RosterFile | dict):
         yield _format_count(group.count)
     if group.replaced_shifts:
@@ -125,11 +125,11 @@ def _describe_duties(journey: Journey, group: StaffGroup) -> Iterator[str]:
 
 def _describe_shift(shift: Shift) -> Iterator[str]:
     yield _format_people(shift.people)
-    yield " ".join([format_days(shift.on), *([format_span(shift.hours)] if shift.hours else [])])
+    yield " ".join([list_days(shift.on), *([format_span(shift.hours)] if shift.hours else [])])
     if shift.not_on:
-        yield _("except {days}").format(days=format_days(shift.not_on))
+        yield _("except {days}").format(days=list_days(shift.not_on))
     if shift.break_min:
-        text = _("breaks of {time}").format(time=format_minutes(shift.break_min))
+        text = _("breaks of {time}").format(time=format_mean_duration(shift.break_min))
         yield add_details(text, [format_span(shift.between)] if shift.between else [])
 
 
@@ -138,7 +138,7 @@ def _describe_contract(journey: Journey, employee: Employee) -> Iterator[str]:
     if isinstance(employee.on, dict):
         yield format_timetable(employee.on, _format_availability)
     elif employee.on != "every day":
-        yield format_days(employee.on)
+        yield list_days(employee.on)
 
 
 def _format_availability(window: Span) -> str:

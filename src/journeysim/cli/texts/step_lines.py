@@ -14,9 +14,6 @@ from journeysim.cli.texts.phrases import (
     add_details,
     describe_settings,
     format_lengths,
-    format_minutes,
-    format_number,
-    format_share,
     group_alike,
     is_used,
     join_alternatives,
@@ -34,8 +31,15 @@ from journeysim.journey.expected.routes import (
 from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule, RuleCondition, Touchpoint
-from journeysim.language import _, gettext_noop, translate_name, translate_plural
-from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, format_duration
+from journeysim.language import _, gettext_noop, translate_name
+from journeysim.utils.quantities import (
+    format_count,
+    format_days,
+    format_duration,
+    format_mean_duration,
+    format_percent,
+)
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 UNSERVED_ROUTES = {
     "if_balked": gettext_noop("those who refuse to queue {route}"),
@@ -95,7 +99,7 @@ def describe_steps(journey: Journey) -> Iterator[Line]:
         lines = journey.lines_of(point)
         basics = [_describe_servers(journey, point)]
         if steps.sum() > 1e-9 and not journey.is_default("arrivals"):
-            basics.insert(0, _("{n} a day").format(n=format_number(steps.sum())))
+            basics.insert(0, _("{n} a day").format(n=format_count(steps.sum())))
         if ("touchpoints", name) not in missing:
             basics.append(format_lengths(point.service_time, kinds))
         orders = dict.fromkeys(_describe_order(journey, journey.queues[line]) for line in lines)
@@ -133,7 +137,7 @@ def _list_routes(journey: Journey, name: str, following: str, kinds: Kinds) -> I
     if point.failure_rate:
         route = _describe_route(point.get_rules("if_failed"), kinds)
         text = _("{share} fail and {route}") if route else _("{share} fail and leave")
-        yield text.format(share=format_share(point.failure_rate), route=route)
+        yield text.format(share=format_percent(point.failure_rate, 2), route=route)
     is_parallel = name in find_parallel_steps(journey)
     end = _("the case goes on") if is_parallel else _("the end")
     route = _describe_route(point.get_rules("next"), kinds, end, is_end_implied=not is_parallel) or end
@@ -241,20 +245,21 @@ def _list_conditions(when: RuleCondition) -> Iterator[str]:
 
 
 def _format_delay(rule: RoutingRule, kinds: Kinds) -> str:
-    def format_working_days(minutes: float) -> str:
-        days = minutes / MINUTES_PER_DAY
-        text = translate_plural("{days} working day", "{days} working days", 1 if days == 1 else 2)
-        return text.format(days=format_number(days))
-
-    form = format_working_days if rule.in_working_days else format_minutes
+    form = _format_working_days if rule.in_working_days else format_mean_duration
     return format_lengths(get_delay(rule), kinds, "constant", form)
+
+
+def _format_working_days(minutes: float) -> str:
+    return format_days(minutes / MINUTES_PER_DAY, in_working_days=True)
 
 
 def describe_scoring(journey: Journey, rules: WaitingRules, unused: Collection[str]) -> Iterator[Line]:
     """Yield which steps and customers are scored in a way of their own, except by the ``unused`` paths."""
     if forms := _find_long_forms(journey, rules.own_work_free) if rules.own_work else []:
         text = _("{share} of the time beyond {time} a visit at forms and machines counts as waiting")
-        clause = text.format(share=format_share(rules.own_work), time=format_minutes(rules.own_work_free))
+        clause = text.format(
+            share=format_percent(rules.own_work, 2), time=format_mean_duration(rules.own_work_free)
+        )
         yield Line(join_clauses(list_briefly(forms), [clause]))
     yield from group_alike({name: _list_scoring(journey, name, unused) for name in journey.touchpoints})
     by_segment = {

@@ -13,9 +13,8 @@ from journeysim.cli.texts.phrases import (
     Line,
     add_details,
     describe_settings,
+    format_extremes,
     format_lengths,
-    format_minutes,
-    format_range,
     format_timetable,
     group_alike,
     join_alternatives,
@@ -31,7 +30,8 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.queue_rules import LastTicket
 from journeysim.journey.schema.touchpoints import LEAVE, Balk, Queue
 from journeysim.language import _, gettext_noop, translate_name
-from journeysim.utils.units import MINUTES_PER_DAY, format_duration, format_time
+from journeysim.utils.quantities import format_duration, format_mean_duration
+from journeysim.utils.units import MINUTES_PER_DAY, format_time
 
 _QUEUE_PHRASES = {
     "line_group": gettext_noop("one of the lines of {name}, of which customers join the shortest"),
@@ -87,7 +87,7 @@ def _list_queue_rules(journey: Journey, queue: Queue) -> Iterator[str]:
     texts = _("an extra wait of {time} each time"), _("an extra wait of {time} once per visit")
     for text, minutes in zip(texts, queue.extra_waits_min, strict=True):
         if minutes:
-            yield text.format(time=format_minutes(minutes))
+            yield text.format(time=format_mean_duration(minutes))
     if queue.callback:
         details = describe_settings(journey, queue.callback, _CALLBACK_PHRASES)
         yield add_details(_("a callback is offered"), details)
@@ -98,7 +98,7 @@ def _list_queue_rules(journey: Journey, queue: Queue) -> Iterator[str]:
 
 def _format_last_ticket(last: int | LastTicket) -> str:
     if isinstance(last, LastTicket):
-        return _("{time} before closing").format(time=format_minutes(last.before_close_min))
+        return _("{time} before closing").format(time=format_mean_duration(last.before_close_min))
     return format_time(last)
 
 
@@ -183,6 +183,6 @@ def _describe_giving_up(patience: Distribution | None, kinds: Kinds) -> str:
     shares = sorted(1 - compute_survival(patience.resolve(*kind), np.array([soon_min]))[0] for kind in kinds)
     return _("{mean}; {share} would give up within {time}").format(
         mean=format_lengths(patience, kinds, "exponential"),
-        share=format_range(f"{abs(share):.0%}" for share in shares),
+        share=format_extremes(f"{abs(share):.0%}" for share in shares),
         time=format_duration(soon_min),
     )

@@ -8,11 +8,12 @@ from dataclasses import replace
 import numpy as np
 
 from journeysim.journey.schema.touchpoints import RESEARCH_KEYS
-from journeysim.language import _, lazy_format, translate_plural
+from journeysim.language import _, lazy_format
 from journeysim.tables.sketches import words
 from journeysim.tables.sketches.model import Link, Note, Sketch, Step, WrittenDuration, add_durations
 from journeysim.tables.sketches.subjects import find_subject
 from journeysim.tables.sketches.values import score_feelings
+from journeysim.utils.quantities import format_days
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
@@ -205,11 +206,6 @@ def format_duration(duration: WrittenDuration) -> str:
     minutes, days = duration.minutes, list_days(duration)
     if not days:
         return f"{minutes / 60:g} h" if minutes and minutes % 60 == 0 else f"{round(minutes, 3):g} min"
-    return (f"{days[0]}-" if days[1:] else "") + format_days(days[-1], duration)
-
-
-def format_days(days: int, like: WrittenDuration = _NO_TIME) -> str:
-    """Format a number of days as a map writes it, as working days if ``like`` counts those."""
-    if like.in_working_days:
-        return translate_plural("{n} working day", "{n} working days", days).format(n=days)
-    return translate_plural("{n} day", "{n} days", days).format(n=days)
+    return (f"{days[0]}-" if days[1:] else "") + format_days(
+        days[-1], in_working_days=duration.in_working_days
+    )

@@ -12,21 +12,16 @@ from journeysim.answer.wording.settings import split_branch
 from journeysim.errors import InputError
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop, lazy_format
-from journeysim.report.drawing.formats import (
-    build_shown_value,
-    format_duration,
-    format_mean_count,
-    format_score,
-    format_share,
-)
+from journeysim.report.drawing.formats import build_shown_value, format_score
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario.effects.values_in_effect import get_branch_maps
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
+from journeysim.utils.quantities import format_mean_count, format_rough_duration, format_share
 from journeysim.utils.tones import Tone
 
 _RESULT_TEXTS = (
-    ("wait_mean_min", gettext_noop("wait {change}"), format_duration),
+    ("wait_mean_min", gettext_noop("wait {change}"), format_rough_duration),
     ("backlog_mean", gettext_noop("backlog {change}"), format_mean_count),
     ("gave_up", gettext_noop("give up {change}"), format_share),
     ("turned_away", gettext_noop("turned away {change}"), format_share),

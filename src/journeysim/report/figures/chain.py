@@ -10,7 +10,7 @@ from journeysim.answer.estimates.comparison import NPV
 from journeysim.answer.estimates.gain_sources import FROM_COSTS, FROM_KEPT
 from journeysim.answer.short.cells import AnswerRow, Cell
 from journeysim.answer.short.money_rows import BEHIND_YEAR, NPV_RANGE, PAYBACK_YEAR
-from journeysim.answer.wording.figures import UNCERTAIN_MARK, format_signed
+from journeysim.answer.wording.figures import UNCERTAIN_MARK
 from journeysim.language import _
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.formats import format_option_name
@@ -34,9 +34,11 @@ from journeysim.report.figures.chain_content import (
 )
 from journeysim.report.fonts import describe_missing_fonts
 from journeysim.report.sheet import encode_svg
+from journeysim.utils.quantities import format_signed
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, TONES, Tone
 
 _FLOOR, _FORK, _LINE_HEIGHT, _ASKED_HEIGHT = 0.9, 0.4, 0.54, 0.9
+_MAX_RANGE_LENGTH = 20  # in characters; a longer range of the NPV is abbreviated
 _AMOUNT_WIDTH = 1.4
 _NARROW_WIDTH, _NARROW_NOTE_HEIGHT, _DRIVER_HEIGHT = 6.6, 1.1, 1.75
 _UNTITLED_SPAN = (KEY - 0.15, LEGEND + 0.3)
@@ -270,7 +272,8 @@ def _draw_part(
 def _list_total_notes(content: ChainContent) -> list[tuple[str, str]]:
     """Return the label and the figure of each row that qualifies the NPV."""
     rows = filter(None, map(content.overall.get, (NPV_RANGE, PAYBACK_YEAR, BEHIND_YEAR)))
-    return [(row.label.strip(), content.quote(row)) for row in rows if content.quote(row)]
+    fitted = (row.abbreviate() if len(content.quote(row)) > _MAX_RANGE_LENGTH else row for row in rows)
+    return [(row.label.strip(), content.quote(row)) for row in fitted if content.quote(row)]
 
 
 def _draw_total(

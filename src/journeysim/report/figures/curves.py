@@ -30,8 +30,9 @@ from journeysim.report.figures.monthly import (
     read_curves,
 )
 from journeysim.report.run_inputs import choose_language
-from journeysim.report.sheet import draw_lines_with_bands, format_axis_number, require_table, select_estimates
+from journeysim.report.sheet import draw_lines_with_bands, require_table, select_estimates
 from journeysim.statistics import estimate_mean
+from journeysim.utils.quantities import format_axis_number, format_percent
 from journeysim.utils.units import FloatArray
 
 _NO_MARKET = "the scenario has no market"
@@ -120,7 +121,7 @@ def retention_curve(
             panels = [_merge_panels(panels)]
         elif len(panels) == 1 or isinstance(ax, Axes):
             panels = [replace(panels[0], title="")]
-        scale = Scale(_("customers retained"), format_tick=format_percent)
+        scale = Scale(_("customers retained"), format_tick=lambda share, _position: format_percent(share, 5))
         return plot_months(run, panels, scale, _choose_retention_title(run, title, segment or ""), ax)
 
 
@@ -138,11 +139,6 @@ def draw_curves(axes: Axes, curves: Mapping[str, Sequence[FloatArray]]) -> None:
     """Draw monthly curves with their confidence bands."""
     draw_lines_with_bands(axes, curves)
     label_month_axis(axes)
-
-
-def format_percent(share: float, _position: float) -> str:
-    """Format a fraction as a percentage tick label, with decimals only where needed."""
-    return f"{round(100 * share, 4):g}%"
 
 
 def _choose_retention_title(run: Run | pl.DataFrame, title: str | None, segment: str) -> str:

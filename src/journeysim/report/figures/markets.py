@@ -26,7 +26,6 @@ from journeysim.report.sheet import (
     create_panels,
     describe_bars,
     draw_heat_map,
-    format_axis_number,
     get_interval_bounds,
     label_rows,
     list_unique_names,
@@ -36,6 +35,7 @@ from journeysim.report.sheet import (
     select_estimates,
     wrap_label,
 )
+from journeysim.utils.quantities import format_axis_number, format_signed
 from journeysim.utils.units import FloatArray
 
 _NO_MARKET = "the scenario has no market"
@@ -233,7 +233,7 @@ def bank_flows(
             shown = np.column_stack([matrix, np.full(len(banks), np.nan)])
             draw_heat_map(axes, shown, names, heads, vmax=most, number_format="{:,.0f}")
             for row, gain in enumerate(np.round(net)):
-                text = f"{'+' if gain > 0 else ''}{format_axis_number(gain)}"
+                text = format_signed(gain)
                 axes.text(
                     len(banks),
                     row,

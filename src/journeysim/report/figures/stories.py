@@ -22,11 +22,12 @@ from journeysim.market.network.graph import Network
 from journeysim.market.network.node_ids import list_person_ids
 from journeysim.market.settings import OUR_BANK_NAME, Market, add_months
 from journeysim.report.caller_axes import AxesLike, get_target_axes
-from journeysim.report.figures.curves import draw_curves, format_percent, select_curves
+from journeysim.report.figures.curves import draw_curves, select_curves
 from journeysim.report.figures.town_layout import order_people, place_on_disc
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.scenario.scenario import Option, resolve_option_name
+from journeysim.utils.quantities import format_percent
 from journeysim.utils.tones import BETTER, WORSE
 from journeysim.utils.units import FloatArray
 
@@ -261,7 +262,7 @@ def _draw_reach(axes: Axes, exposures: pl.DataFrame, market: Market) -> None:
     reach = np.bincount(exposures["month"].to_numpy(), minlength=market.months + 1).cumsum() / market.people
     draw_curves(axes, {"": (np.arange(reach.size, dtype=np.float64), reach, reach, reach)})
     axes.lines[0].set_color(_COLOURS[exposures["sign"][0]][0])
-    axes.yaxis.set_major_formatter(format_percent)
+    axes.yaxis.set_major_formatter(lambda share, _position: format_percent(share, 5))
     axes.set_ylim(bottom=0)
     axes.set_title(_("Share of the town that has heard\n(one simulation)"))
 

@@ -14,7 +14,7 @@ from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.cells import AnswerRow, Cell
 from journeysim.answer.variant_comparison import VariantComparison
-from journeysim.answer.wording.figures import format_amount, format_range_heading
+from journeysim.answer.wording.figures import format_range_heading
 from journeysim.catalogue.metric_table import LINKS
 from journeysim.language import Language, _, use_language
 from journeysim.report.caller_axes import AxesLike
@@ -35,6 +35,7 @@ from journeysim.report.figures.sweep_content import Point, SweepContent, build_s
 from journeysim.report.figures.sweep_labels import Box, cover_line, find_label_place
 from journeysim.report.line_scales import choose_levels
 from journeysim.report.sheet import compute_dodge_offsets, format_axis_numbers
+from journeysim.utils.quantities import format_amount
 from journeysim.utils.text_tables import measure_display_width
 from journeysim.utils.tones import (
     BASELINE_COLOUR,

@@ -28,7 +28,6 @@ from journeysim.answer.wording.figures import (
     format_change,
     format_level,
     format_need,
-    format_signed,
     format_target,
     format_value,
 )
@@ -44,6 +43,7 @@ from journeysim.report.html.chain_parts import (
     label_months,
 )
 from journeysim.report.html.page_charts import Bar, BarChart, lay_out_lines
+from journeysim.utils.quantities import format_signed
 from journeysim.utils.units import HALF_HOUR_MIN, format_time
 
 _MAX_HOUR_LABELS = 10

@@ -13,7 +13,7 @@ from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard, get_scorecard
-from journeysim.answer.metric_columns import add_full_stop, format_money
+from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.recommendation import describe_option, describe_verdict
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
@@ -30,6 +30,7 @@ from journeysim.report.html.npv_breakdown import describe_discounting, explain_n
 from journeysim.report.html.result_picture import ResultPicture, build_result_picture
 from journeysim.report.sheet import encode_svg
 from journeysim.roster.tables import WallRoster, build_wall_roster
+from journeysim.utils.quantities import format_money
 from journeysim.utils.text_tables import DataTable, measure_display_width
 
 _PAGE_LINES = 41

@@ -46,6 +46,7 @@ from journeysim.report.html.journey_picture import build_answer_slide
 from journeysim.report.html.page_sections import tabulate_compared_options
 from journeysim.report.style import OwnFigure, use_default_style
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.quantities import format_range, format_significant
 from journeysim.utils.text_tables import DataTable, truncate
 from journeysim.utils.units import WEEKDAYS, format_time
 
@@ -276,8 +277,7 @@ def _format_service_time(journey: Journey, service: Distribution) -> str:
     The text is a range if the time depends on the segment or need.
     """
     means = [service.mean_min(segment, need) for segment in journey.segments for need in journey.needs]
-    least, most = f"{min(means):.3g}", f"{max(means):.3g}"
-    return least if least == most else f"{least}\N{EN DASH}{most}"
+    return "\N{EN DASH}".join(dict.fromkeys(format_significant(end(means)) for end in (min, max)))
 
 
 def _format_staff_count(journey: Journey, name: str) -> str:
@@ -287,7 +287,7 @@ def _format_staff_count(journey: Journey, name: str) -> str:
         return f"as in {group.count.file}"
     if group.count is None or group.shifts is not None or is_by_day(group.count):
         on_duty = journey.counts_on_duty(name) or (0,)
-        return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]} to {on_duty[-1]}"
+        return format_range(str(on_duty[0]), str(on_duty[-1]))
     steps = group.roster_steps()
     if len(steps) == 1 and not isinstance(group.count, dict):
         return str(steps[0][1])

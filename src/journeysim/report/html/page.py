@@ -12,7 +12,7 @@ from pathlib import Path
 from journeysim.answer.estimates.comparison import choose_satisfaction_metric
 from journeysim.answer.estimates.results import Comparison
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.metric_columns import describe_main_results, select_headline_columns
+from journeysim.answer.metric_columns import describe_main_results, select_headline_columns, write_in_full
 from journeysim.answer.recommendation import describe_option, list_option_findings
 from journeysim.answer.remarks import describe_annualisation, describe_sampling
 from journeysim.answer.run_result import Run
@@ -83,7 +83,9 @@ def _render_run_report(run: Run) -> str:
     scenario, baseline_option = run.scenario, run.scenario.baseline_option
     journey, in_market = baseline_option.journey, baseline_option.market is not None
     has_comparison = len(run.options) > 1
-    columns = select_headline_columns(run.options, journey.currency, has_market=in_market)
+    columns = write_in_full(
+        select_headline_columns(run.options, journey.currency, has_market=in_market), journey.currency
+    )
     listed = select_shown_options(run, MAX_LISTED_OPTIONS)
     tables = [build_options_table(run, listed, columns)]
     if has_comparison:

@@ -7,13 +7,14 @@ from journeysim.answer.estimates.gain_sources import CustomerGain
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.renewal import NEW_PICTURE_WARNING
 from journeysim.answer.short.answer import explain_marks
-from journeysim.answer.short.cells import AnswerRow, format_months, format_overall, format_row
+from journeysim.answer.short.cells import AnswerRow, format_overall, format_row
 from journeysim.answer.short.clauses import Clause, join_clauses
 from journeysim.answer.short.verdict import describe_price
 from journeysim.language import _, join_sentences, translate_plural
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.drawing.formats import format_option_name
 from journeysim.report.town.story import LEAVE, Town
+from journeysim.utils.quantities import format_months
 
 
 def write_title(town: Town) -> str:

@@ -29,6 +29,7 @@ from journeysim.scenario.scenario import Option
 from journeysim.scenario.warnings.costs import lint_costs, lint_wages
 from journeysim.scenario.warnings.new_hours import check_new_hours
 from journeysim.scenario.warnings.states import lint_states
+from journeysim.utils.quantities import format_count
 
 _DOMINANT_SHARE = 0.45
 _MIN_VISITS_PER_YEAR, _MAX_VISITS_PER_YEAR = 1 / 3, 40.0
@@ -280,12 +281,11 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
             or per_customer * branch.share_outside_app > _MAX_VISITS_PER_YEAR
         ):
             problem = "the number of visits is implausible for the number of customers"
-            each = f"{per_customer:,.0f}" if per_customer > 1 else f"{per_customer:.2g}"
             found = lazy_format(
                 "{:,} customers and {:,.0f} visits a year, or {} per customer",
                 branch.customers,
                 visits_per_year,
-                each,
+                format_count(per_customer),
             )
             yield _build_warning(
                 scenario,

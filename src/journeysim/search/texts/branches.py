@@ -7,8 +7,7 @@ from math import isnan
 from typing import TYPE_CHECKING, Any
 
 from journeysim.answer.estimates.results import serialise_estimate
-from journeysim.answer.metric_columns import amount, format_currency
-from journeysim.answer.wording.figures import format_signed
+from journeysim.answer.metric_columns import amount
 from journeysim.journey.schema.limitations import LIMITATION_TEXTS, Limitation
 from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
 from journeysim.language import (
@@ -20,6 +19,14 @@ from journeysim.language import (
     translate_lazy,
 )
 from journeysim.statistics import Estimate
+from journeysim.utils.quantities import (
+    format_axis_number,
+    format_currency,
+    format_duration,
+    format_interval,
+    format_money,
+    format_signed,
+)
 from journeysim.utils.text_tables import (
     COLUMN_GAP,
     DataTable,
@@ -27,7 +34,6 @@ from journeysim.utils.text_tables import (
     measure_display_width,
     wrap_text,
 )
-from journeysim.utils.units import format_duration
 
 if TYPE_CHECKING:
     from journeysim.search.branches import BranchRanking, Offer, Spread
@@ -102,12 +108,12 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     """Format the recommended split of a budget among branches, with the gain from each investment."""
     target, money = format_duration(ranking.target_wait_min), format_currency(ranking.currency)
     if not allocation.bought:
-        return _format_page(ranking, changed, [_describe_unspent_budget(allocation, money)], None)
+        return _format_page(ranking, changed, [_describe_unspent_budget(allocation, ranking.currency)], None)
     answer = _(
         "Spend {sum} a year in {branches}: {n} more customers a day ({low} to {high}) are served within "
         "{target}."
     ).format(
-        sum=f"{amount(allocation.cost)} {money}".rstrip(),
+        sum=format_money(allocation.cost, ranking.currency),
         branches=translate_lazy(join_names([offer.branch for offer in allocation.bought])),
         n=f"{allocation.gain.mean:.0f}",
         low=f"{allocation.gain.low:.0f}",
@@ -129,15 +135,15 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     return _format_page(ranking, changed, sentences, DataTable("", head, rows))
 
 
-def _describe_unspent_budget(allocation: Spread, money: str) -> str:
+def _describe_unspent_budget(allocation: Spread, currency: str) -> str:
     if allocation.cheapest is None:
         return _("Do not spend the budget: none of the changes tested clearly helps in any branch.")
     return _(
         "Every change that helps costs more than {budget} a year. The cheapest is {change}, at {cost} a year."
     ).format(
-        budget=f"{amount(allocation.budget)} {money}".rstrip(),
+        budget=format_money(allocation.budget, currency),
         change=_format_offer(allocation.cheapest),
-        cost=f"{amount(allocation.cheapest.cost)} {money}".rstrip(),
+        cost=format_money(allocation.cheapest.cost, currency),
     )
 
 
@@ -174,10 +180,8 @@ def _format_gain(gain: Estimate) -> str:
     """Format a gain with its confidence interval, or as a dash if the option has no effect."""
     if gain.low == gain.high == 0:
         return "\N{EN DASH}"
-    if isnan(gain.low):
-        return format_signed(gain.mean)
-    low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))
-    return _("{middle} ({low} to {high})").format(middle=format_signed(gain.mean), low=low, high=high)
+    mean, low, high = format_signed(gain.mean), *map(format_axis_number, (gain.low, gain.high))
+    return mean if isnan(gain.low) else format_interval(mean, low, high)
 
 
 def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:

@@ -7,12 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from journeysim.answer.metric_columns import (
-    MetricColumn,
-    build_column,
-    choose_decimals,
-    choose_money_unit,
-)
+from journeysim.answer.metric_columns import MetricColumn, build_column, choose_decimals
 from journeysim.answer.remarks import format_horizon
 from journeysim.catalogue.metric_table import METRICS
 from journeysim.language import (
@@ -22,6 +17,7 @@ from journeysim.language import (
 )
 from journeysim.language.illustration import mark_illustration
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.quantities import choose_money_unit
 from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, format_labelled, wrap_text
 
 MAX_ROWS = 10

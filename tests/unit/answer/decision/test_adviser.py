@@ -53,23 +53,23 @@ def build_gains(better, loss=-20e3):
         (
             15,
             (
-                "Fifth teller pays off: its 3-year NPV is +88,000 CNY (80% range +100k to +100k) and "
+                "Fifth teller pays off: its 3-year NPV is +88,000 CNY (80% range +100,000 to +100,000) and "
                 "is positive in 15"
             ),
         ),
         (
             12,
             (
-                "Fifth teller pays off on average: its 3-year NPV is +50,000 CNY (80% range −90k to "
-                "+100k) and is"
+                "Fifth teller pays off on average: its 3-year NPV is +50,000 CNY (80% range −90,000 to "
+                "+100,000) and is"
             ),
         ),
         (
             9,
             (
                 "Keep Today for now: no change is clearly better. "
-                "Fifth teller may or may not pay off: its 3-year NPV is +20,000 CNY (80% range −90k to "
-                "+100k) and is positive in 9 of 16 simulations. The average effect may be due to "
+                "Fifth teller may or may not pay off: its 3-year NPV is +20,000 CNY (80% range −90,000 to "
+                "+100,000) and is positive in 9 of 16 simulations. The average effect may be due to "
                 "random variation."
             ),
         ),
@@ -91,8 +91,8 @@ def test_small_significant_gain_pays_off_on_average():
     gains = [*np.linspace(-20e3, -5e3, 5), *np.linspace(10e3, 90e3, 11)]
     text = format_advice({"Fifth teller": {NPV: gains[::3] + gains[1::3] + gains[2::3]}})
     assert text.startswith(
-        "Fifth teller pays off on average: its 3-year NPV is +30,000 CNY (80% range −16k to +81k) and is "
-        "positive in 11 of 16 simulations."
+        "Fifth teller pays off on average: its 3-year NPV is +30,000 CNY (80% range −16,000 to +81,000) "
+        "and is positive in 11 of 16 simulations."
     )
 
 
@@ -100,7 +100,7 @@ def test_consistent_loss_is_reported():
     text = format_advice({"Fifth teller": {NPV: [*np.linspace(-86e3, -63e3, 16)]}})
     assert text.startswith(
         "Keep Today: no change is clearly better. Fifth teller probably does not pay off: its 3-year NPV is "
-        "−74,000 CNY (80% range −84k to −65k) and is negative in 16 of 16 simulations."
+        "−74,000 CNY (80% range −84,000 to −65,000) and is negative in 16 of 16 simulations."
     )
 
 
@@ -313,7 +313,7 @@ def test_inert_option_is_not_recommended_over_a_losing_one():
         (
             (-70, 10),
             (-2e6, 1e6),
-            "−2,000,000 CNY (80% range −3M to −1M). It ends month 12 with 70 fewer customers.",
+            "−2,000,000 CNY (80% range −3,000,000 to −1,000,000). It ends month 12 with 70 fewer customers.",
         ),
         ((900, 0), (9e6, 0), "+9,000,000 CNY. It adds 900 customers by month 12."),
         (

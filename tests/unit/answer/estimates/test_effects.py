@@ -43,7 +43,7 @@ def convert_interval(low, high):
             {"worth_3_years": (3e6, 5e5)},
             (
                 "Other (line capacity set to 99) pays off: its 3-year NPV is +3,000,000 CNY (80% range "
-                "+2.5M to +3.5M) and is positive in 10 of 10 simulations."
+                "+2,500,000 to +3,500,000) and is positive in 10 of 10 simulations."
             ),
         ),
     ],

@@ -14,7 +14,7 @@ from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
 from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.blueprint.rows import TrackChannel, plan_routing
-from journeysim.report.drawing.formats import format_duration, format_mean_count, format_score, format_share
+from journeysim.report.drawing.formats import format_score
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
 from journeysim.report.drawing.shapes import (
     Font,
@@ -29,6 +29,7 @@ from journeysim.report.drawing.shapes import (
 )
 from journeysim.report.fonts import describe_missing_fonts
 from journeysim.report.sheet import open_figure, wrap_lines
+from journeysim.utils.quantities import format_mean_count, format_rough_duration, format_share
 
 NAN = math.nan
 
@@ -263,9 +264,10 @@ def test_overflowing_text_ends_in_an_ellipsis():
 @pytest.mark.parametrize(
     ("written", "text"),
     [
-        (format_duration(NAN), "–"), (format_duration(0), "0 min"), (format_duration(0.5), "30 s"),
-        (format_duration(0.9999), "1.0 min"), (format_duration(9.96), "10 min"),
-        (format_duration(150), "2.5 h"), (format_duration(4320), "3.0 days"),
+        (format_rough_duration(NAN), "–"), (format_rough_duration(0), "0 min"),
+        (format_rough_duration(0.5), "30 s"),
+        (format_rough_duration(0.9999), "1.0 min"), (format_rough_duration(9.96), "10 min"),
+        (format_rough_duration(150), "2.5 h"), (format_rough_duration(4320), "3.0 days"),
         (format_mean_count(0.01), "<0.1"), (format_mean_count(9.94), "9.9"),
         (format_mean_count(52.4), "52"), (format_share(0.004), "<1%"), (format_share(0.625), "62%"),
         (format_share(NAN), ""), (format_score(-0.125), "−0.12"), (format_score(0.3), "+0.30"),

@@ -197,14 +197,21 @@ def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path:
     command = journeysim("run", "s.yaml", "--table", "all", "--jobs", "1", "--out", out, folder=tmp_path)
     printed = " ".join(command.stdout.replace("-", "−").split())
     shown = tables(parsed(page))
-    rows = [
-        row
-        for caption, table in shown.items()
+    cells = [
+        (heading, cell)
+        for caption, (head, *rows) in shown.items()
         if caption.startswith(("Results by option", "Difference", "Observed"))
-        for row in table[1:]
+        for row in rows
+        for heading, cell in zip(head[1:], row[1:], strict=True)
     ]
-    assert rows
-    assert all(cell in printed for row in rows for cell in row[1:])
+    assert cells
+    for heading, cell in cells:
+        if re.search(r"NPV|net\s*value", heading):  # the terminal has room only for thousands
+            numbers = (float(each.replace(",", "")) / 1000 for each in re.findall(r"\d[\d,]*", cell))
+            pattern = " ±".join(re.escape(f"{each:,g}") + r"\.?0*" for each in numbers)
+            assert re.search(re.escape(cell[0]) * (cell[0] in "+−") + pattern, printed)
+        else:
+            assert cell in printed
 
 
 @pytest.mark.slow

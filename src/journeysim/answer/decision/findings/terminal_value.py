@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
-from journeysim.answer.decision.records import Finding, Money
+from journeysim.answer.decision.records import EstimatedMoney, Finding
 from journeysim.answer.estimates.comparison import NPV
 from journeysim.answer.estimates.gain_sources import find_turning_year
 from journeysim.answer.estimates.results import OptionResult
@@ -35,7 +35,9 @@ def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
     )
     reversed_names = {option.name for option in card.others if _is_reversed_by_lifetime_value(card, option)}
     changes = [
-        Finding.of("turns_into_gain" if amount > 0 else "turns_into_loss", option=name, amount=Money(amount))
+        Finding.of(
+            "turns_into_gain" if amount > 0 else "turns_into_loss", option=name, amount=EstimatedMoney(amount)
+        )
         for name, amount in sorted(with_terminal_value.items(), key=lambda item: -item[1])
         if name in reversed_names
     ][:_MAX_REVERSALS]

@@ -46,7 +46,6 @@ from journeysim.report.drawing.counting.sample import (
 from journeysim.report.drawing.counting.tally import Part, Tally
 from journeysim.report.drawing.formats import (
     format_display_name,
-    format_duration,
     format_option_name,
     format_per_hundred,
     format_research,
@@ -57,6 +56,7 @@ from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, com
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option, Scenario
 from journeysim.statistics import Estimate, estimate_mean
+from journeysim.utils.quantities import format_days, format_months, format_rough_duration
 
 NAN = math.nan
 MAX_STARS = 3
@@ -431,11 +431,7 @@ def _find_run_mismatches(
 def _describe_basis(run: Run, result: OptionResult) -> str:
     """Return the footnote that gives the size of a simulation run and its random seed."""
     chosen = next(option for option in run.scenario.options if option.name == result.name)
-    if chosen.market is None:
-        length = translate_plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))
-    else:
-        months = chosen.market.months
-        length = translate_plural("{n} month", "{n} months", months).format(n=months)
+    length = format_days(len(chosen.days)) if chosen.market is None else format_months(chosen.market.months)
     count = result.replications
     return _("Based on {replications} of {length} (seed {seed}).").format(
         replications=translate_plural("{n} simulation", "{n} simulations", count).format(n=count),
@@ -534,7 +530,7 @@ def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
     if lengths := [each.from_length for each in thresholds if each and each.from_length]:
         return _("{group}, if {n}+ waiting").format(group=name, n=min(lengths))
     if waits := [each.from_wait_min for each in thresholds if each and each.from_wait_min]:
-        return _("{group}, after a wait of {time}").format(group=name, time=format_duration(min(waits)))
+        return _("{group}, after a wait of {time}").format(group=name, time=format_rough_duration(min(waits)))
     return name
 
 

@@ -27,13 +27,7 @@ from journeysim.report.drawing.blueprint.rows import (
 )
 from journeysim.report.drawing.blueprint.setbacks import describe_unserved
 from journeysim.report.drawing.conversations import BAR_HEIGHT, lay_out_conversations
-from journeysim.report.drawing.formats import (
-    RESEARCH_TITLES,
-    format_display_name,
-    format_mean_count,
-    format_share,
-    format_simulated_duration,
-)
+from journeysim.report.drawing.formats import RESEARCH_TITLES, format_display_name, format_simulated_duration
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.shapes import (
     NOTE_KINDS,
@@ -57,6 +51,7 @@ from journeysim.report.drawing.shapes import (
     stack_texts,
     wrap_to_width,
 )
+from journeysim.utils.quantities import format_mean_count, format_share
 from journeysim.utils.tones import BETTER, WORSE
 from journeysim.utils.units import MINUTES_PER_DAY
 

@@ -33,7 +33,7 @@ from journeysim.report.drawing.blueprint.lanes import (
     build_touchpoint_lane,
 )
 from journeysim.report.drawing.blueprint.rows import GAP, GUTTER, MARGIN, CardRow, split_into_rows
-from journeysim.report.drawing.formats import format_duration, format_mean_count, format_simulated_duration
+from journeysim.report.drawing.formats import format_simulated_duration
 from journeysim.report.drawing.planned import PlannedTouchpoint, RouteKind
 from journeysim.report.drawing.shapes import (
     Align,
@@ -57,6 +57,7 @@ from journeysim.report.drawing.shapes import (
     stack_texts,
     wrap_to_width,
 )
+from journeysim.utils.quantities import format_mean_count, format_rough_duration
 
 _TEXT_FONT, _BOLD_FONT = Font(8), Font(8, bold=True)
 _STAGE_FONT = Font(10.5, bold=True)
@@ -274,7 +275,7 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
     yield lane(
         _("Service"),
         _("mean time"),
-        format_duration,
+        format_rough_duration,
         content.scales.service_min,
         lambda plan, run: (plan.service_min, run.service_min, math.nan),
         lambda card: card.service_mark,

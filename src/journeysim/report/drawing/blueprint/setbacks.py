@@ -6,8 +6,9 @@ from collections.abc import Iterator, Sequence
 
 from journeysim.journey.schema.touchpoints import LEAVE
 from journeysim.language import _, gettext_noop
-from journeysim.report.drawing.formats import format_display_name, format_share
+from journeysim.report.drawing.formats import format_display_name
 from journeysim.report.drawing.planned import SetbackWay
+from journeysim.utils.quantities import format_share
 
 _UNSERVED_TEXTS = {
     "if_balked": gettext_noop("if they do not queue: {routes}"),

@@ -42,7 +42,6 @@ from journeysim.report.drawing.formats import (
     ShownValue,
     build_shown_value,
     format_display_name,
-    format_duration,
     format_heading,
     format_option_name,
     format_per_hundred,
@@ -51,6 +50,7 @@ from journeysim.report.drawing.formats import (
 from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
 from journeysim.running.outcome import get_run_header
 from journeysim.scenario.scenario import Option
+from journeysim.utils.quantities import format_rough_duration
 from journeysim.utils.text_tables import DataTable
 from journeysim.utils.tones import WORSE
 from journeysim.utils.units import MINUTES_PER_DAY
@@ -104,7 +104,7 @@ class JourneyFigures:
 
     def _gets_longer(self, part: Part) -> bool:
         times = [each.parts[part].duration_min for each in reversed(self.tallies) if part in each.parts]
-        return len(times) > 1 and build_shown_value(times, format_duration).judge() is WORSE
+        return len(times) > 1 and build_shown_value(times, format_rough_duration).judge() is WORSE
 
     def weigh_wait(self, part: Part) -> float:
         """Return how much a wait matters, where 1 is enough for a column of its own."""
@@ -180,7 +180,7 @@ def describe_repeat_effort(figures: JourneyFigures) -> list[str]:
 def show_time(tallies: Sequence[Tally], *parts: Part) -> ShownValue:
     """Return the total time of some parts in the first tally, with its change against any second one."""
     times = ([each.parts[part].duration_min for part in parts if part in each.parts] for each in tallies)
-    return build_shown_value([reduce(add, its or [UNKNOWN]) for its in times], format_duration)
+    return build_shown_value([reduce(add, its or [UNKNOWN]) for its in times], format_rough_duration)
 
 
 def count_personas(sample: CaseSample) -> pl.DataFrame:

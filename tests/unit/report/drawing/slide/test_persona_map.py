@@ -26,12 +26,13 @@ from journeysim.report.drawing import (
 )
 from journeysim.report.drawing.blueprint.layout import lay_out_drawing
 from journeysim.report.drawing.changes import Change
-from journeysim.report.drawing.formats import build_shown_value, format_dissatisfied, format_duration
+from journeysim.report.drawing.formats import build_shown_value, format_dissatisfied
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.report.drawing.shapes import Panel, PanelKind, TextBlock, TextRole
 from journeysim.report.drawing.slide import build_slide, can_draw_slide
 from journeysim.report.html.journey_picture import render_journey_picture
 from journeysim.statistics import Samples
+from journeysim.utils.quantities import format_rough_duration
 from journeysim.utils.tones import BETTER, WORSE
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
@@ -180,11 +181,11 @@ def test_python_functions_return_figures(done):
 @pytest.mark.parametrize(
     ("format_value", "before", "now", "tone"),
     [
-        (format_duration, 25 / 60, 35 / 60, None),
-        (format_duration, 20, 21, None),
-        (format_duration, 3.6 * 1440, 3.5 * 1440, None),
-        (format_duration, 1, 1.6, WORSE),
-        (format_duration, 0.7, 0.4, BETTER),
+        (format_rough_duration, 25 / 60, 35 / 60, None),
+        (format_rough_duration, 20, 21, None),
+        (format_rough_duration, 3.6 * 1440, 3.5 * 1440, None),
+        (format_rough_duration, 1, 1.6, WORSE),
+        (format_rough_duration, 0.7, 0.4, BETTER),
         (format_dissatisfied, 0.03, 0.044, None),
         (format_dissatisfied, 0.03, 0.06, WORSE),
     ],
