@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from journeysim.answer.decision.records import Terms
 from journeysim.answer.metric_columns import format_name_preview
 from journeysim.answer.wording.figures import format_need
-from journeysim.answer.wording.phrases import Phrase, join_all
+from journeysim.answer.wording.phrases import Phrase, Priority, join_all
 from journeysim.language import _, gettext_noop, translate_plural
 from journeysim.utils.quantities import format_percent
 
@@ -15,6 +15,7 @@ STATE_PHRASES: Mapping[str, str | Phrase] = {
     "assumed_states": Phrase(
         gettext_noop("The effects of states are your own assumptions, which no range covers: {parts}."),
         join=lambda parts: _("; ").join(parts),
+        priority=Priority("unseen", 10),
     ),
     "new_members": Phrase(
         gettext_noop("At the end of month {month}, {n} customer is in the state {state}."),
@@ -35,6 +36,7 @@ STATE_PHRASES: Mapping[str, str | Phrase] = {
             "{options}: the referred customers' churn applies only to the few whom the programme recruits."
         ),
         join=format_name_preview,
+        priority=Priority("unsound", 250),
     ),
 }
 

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Mapping
 
 from journeysim.answer.estimates.workloads import MIN_WORKLOAD_CHANGE, Levels
-from journeysim.answer.wording.phrases import Phrase, join_clauses
+from journeysim.answer.wording.phrases import Phrase, Priority, join_clauses
 from journeysim.language import _, gettext_noop
 from journeysim.utils.quantities import format_mean_count
 
@@ -62,7 +62,10 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         ),
         summary=gettext_noop("Money is saved only if the roster shrinks."),
     ),
-    "hour_must_be_worth": gettext_noop("The time covers the cost if an hour is worth more than {amount}."),
+    "hour_must_be_worth": Phrase(
+        gettext_noop("The time covers the cost if an hour is worth more than {amount}."),
+        priority=Priority("reversing", 100),
+    ),
     "keep_for_cost": gettext_noop(
         "Keep {baseline}: {option} frees {time}, but costs more than that time is worth."
     ),
@@ -80,48 +83,77 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
             "backlog grows by {growth_per_day} files a day."
         ),
         formats=_GROWTH,
+        priority=Priority("unsound", 150),
     ),
     "also_overloaded": Phrase(
         gettext_noop("With {option}, the backlog of the {team} grows by {growth_per_day} files a day."),
         formats=_GROWTH,
+        priority=Priority("unsound", 160),
     ),
-    "no_spare_time": gettext_noop(
-        "{option} overloads the {team}: they are never idle, and their backlog stays at about {backlog} "
-        "files."
+    "no_spare_time": Phrase(
+        gettext_noop(
+            "{option} overloads the {team}: they are never idle, and their backlog stays at about {backlog} "
+            "files."
+        ),
+        priority=Priority("unsound", 170),
     ),
     "waiting_files": Phrase(
         gettext_noop("{place}: on average {backlog} files wait; the {team} are {busy} busy"),
         formats={"backlog": format_mean_count},
     ),
-    "backlog_clears": gettext_noop(
-        "the backlog at {place} peaks at about {files} files on {peak}, and clears on {cleared}"
+    "backlog_clears": Phrase(
+        gettext_noop(
+            "the backlog at {place} peaks at about {files} files on {peak}, and clears on {cleared}"
+        ),
+        priority=Priority("unseen", 30),
     ),
-    "backlog_remains": gettext_noop(
-        "the backlog at {place} peaks at about {files} files on {peak}, and has not cleared by {last}, the "
-        "last simulated day"
+    "backlog_remains": Phrase(
+        gettext_noop(
+            "the backlog at {place} peaks at about {files} files on {peak}, and has not cleared by {last}, "
+            "the last simulated day"
+        ),
+        priority=Priority("unseen", 40),
     ),
-    "backlog_ignored": gettext_noop(
-        "the starting_backlog of {option} is ignored, because all options in a market start from the "
-        "baseline's; compare backlogs as variants"
+    "backlog_ignored": Phrase(
+        gettext_noop(
+            "the starting_backlog of {option} is ignored, because all options in a market start from the "
+            "baseline's; compare backlogs as variants"
+        ),
+        priority=Priority("unsound", 90),
     ),
-    "cases_stranded": gettext_noop(
-        "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished"
+    "cases_stranded": Phrase(
+        gettext_noop(
+            "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished"
+        ),
+        priority=Priority("unsound", 190),
     ),
-    "files_dropped": gettext_noop(
-        "{option} removes or renames a step with files: they count as done on the first day, but not as a "
-        "fall in the backlog, so its growth is too high"
+    "files_dropped": Phrase(
+        gettext_noop(
+            "{option} removes or renames a step with files: they count as done on the first day, but not as a"
+            " fall in the backlog, so its growth is too high"
+        ),
+        priority=Priority("always", 100),
     ),
-    "pooled_backlogs": gettext_noop(
-        "a step's backlog is summed over the branches, so one that clears its files can hide or understate "
-        "another's overload; run the busiest branch alone"
+    "pooled_backlogs": Phrase(
+        gettext_noop(
+            "a step's backlog is summed over the branches, so one that clears its files can hide or "
+            "understate another's overload; run the busiest branch alone"
+        ),
+        priority=Priority("always", 90),
     ),
-    "open_cases_unsteady": gettext_noop(
-        "the NPV of {option} can be far off: cases still open after three years are valued as in a steady "
-        "process, despite a growing backlog or a late change"
+    "open_cases_unsteady": Phrase(
+        gettext_noop(
+            "the NPV of {option} can be far off: cases still open after three years are valued as in a steady"
+            " process, despite a growing backlog or a late change"
+        ),
+        priority=Priority("unsound", 180),
     ),
-    "delay_before_overload": gettext_noop(
-        "the yearly gain or loss of {option} can be far off, because cases on their way to an overloaded "
-        "team count as future successes; simulate a year"
+    "delay_before_overload": Phrase(
+        gettext_noop(
+            "the yearly gain or loss of {option} can be far off, because cases on their way to an overloaded "
+            "team count as future successes; simulate a year"
+        ),
+        priority=Priority("always", 80),
     ),
     "untypical_months": gettext_noop(
         "the simulated months are not typical of the year, because a starting backlog passes, so the yearly "
@@ -130,8 +162,11 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "one_off_value_gained": gettext_noop("It gains {amount} once, by finishing cases sooner."),
     "one_off_value_lost": gettext_noop("It loses {amount} once, by finishing cases later."),
     "one_off_value_spread": gettext_noop("The net result spreads the one-off value over {years} years."),
-    "free_interruptions": gettext_noop(
-        "the {team} work on files between customers; these interruptions are assumed to be free, so sharing "
-        "staff may look too good"
+    "free_interruptions": Phrase(
+        gettext_noop(
+            "the {team} work on files between customers; these interruptions are assumed to be free, so "
+            "sharing staff may look too good"
+        ),
+        priority=Priority("unseen", 90),
     ),
 }
