@@ -1,7 +1,7 @@
 """The market model: satisfaction, word of mouth, churn, choice of bank and customer value.
 
 - ``settings``: the ``market`` section of a scenario, its banks and branches, and the calendar of months.
-- ``parameters``: the behaviour parameters, their presets and the sampling of uncertain values.
+- ``parameters``: the behaviour parameters, and the sampling of uncertain ones. ``presets``: their values.
 - ``customers``: the state of each person, and the effect of visits on satisfaction and loyalty.
 - ``network``: the social network, generated or read from files.
 - ``word_of_mouth``: the models of how stories spread and change reputations.

@@ -129,8 +129,8 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "files_dropped": Phrase(
         gettext_noop(
-            "{option} removes or renames a step with files: they count as done on the first day, but not as a"
-            " fall in the backlog, so its growth is too high"
+            "{option} removes or renames a step with files: they count as done on the first day, but not as "
+            "a fall in the backlog, so its growth is too high"
         ),
         priority=Priority("always", 100),
     ),
@@ -143,8 +143,8 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "open_cases_unsteady": Phrase(
         gettext_noop(
-            "the NPV of {option} can be far off: cases still open after three years are valued as in a steady"
-            " process, despite a growing backlog or a late change"
+            "the NPV of {option} can be far off: cases still open after three years are valued as in a "
+            "steady process, despite a growing backlog or a late change"
         ),
         priority=Priority("unsound", 180),
     ),

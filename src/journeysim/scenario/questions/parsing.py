@@ -1,7 +1,7 @@
 """What a scenario asks for, as ``FIGURE [by PART | at NAME] [at least | at most TARGET]``.
 
 In Chinese, the same is ``[按PART | NAME的] FIGURE [不低于 | 不超过 TARGET]``. The figures are looked up in
-``question_words``, and the names in ``question_names``.
+``words``, and the names in ``question_names``.
 """
 
 from __future__ import annotations
