@@ -124,6 +124,7 @@ labels:                           # shown with --lang zh; commands and data file
       mortgage: 房贷
       signed: 已签约
       not submitted: 未提交
+      stops: 中途放弃
       not interested: 不再考虑
       declined: 未获批准
       phone_advisers: 电话顾问

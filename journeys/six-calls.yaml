@@ -321,6 +321,8 @@ labels:                           # shown with --lang zh; commands and data file
       lower_offer: 额度降低
       signature: 签订合同
       question: 还有疑问
+      incomplete: 材料不全
+      incomplete_self_employed: 自雇人士材料不全
       reminder_too_late: 未及时提醒
       and_again: 又未及时提醒
       copy_lost: 复印件丢失

@@ -16,6 +16,7 @@ from typing import Any
 from hypothesis import strategies as st
 
 from journeysim.branch.engines.native import DISCIPLINES
+from journeysim.journey.schema.distributions import Distribution
 from tests.support.branch.queue_rules import add_queue_rules
 
 Data = dict[str, Any]
@@ -531,8 +532,9 @@ def _add_finite_population(draw: st.DrawFn, data: Data, segments: list[str]) -> 
     rules = [rule for point in data["touchpoints"].values() for rule in point.get("next", [])]
     if _chance(draw, 3) and not any("after" in rule for rule in rules):
         away = st.one_of(st.just({"constant": "10 min"}), families(2, 200))
-        # A map refuses a mean absence of under a minute.
-        away = away.filter(lambda each: each.get("empirical", {}).get("unit") != "s")
+        # A map refuses a mean absence of under a minute, after dividing it by the factor on arrivals.
+        least_min = max(1, data["arrivals"].get("volume_factor", 1))
+        away = away.filter(lambda each: Distribution.model_validate(each).mean_min("", "") > least_min)
         data["arrivals"]["population"] = {
             "count": draw(st.integers(1, 20)),
             "back_after": {"by_segment": {segments[0]: draw(away), "other": draw(away)}},

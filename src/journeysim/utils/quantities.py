@@ -157,7 +157,8 @@ def format_amount(amount: float, currency: str = "", *, is_signed: bool = False,
     Where there is no room, pass the largest amount beside it as ``scale``, and English has ``135k``.
     """
     if get_language() == "zh":
-        units, scale = {1e8: "亿", 1e4: "万"}, scale or abs(amount)
+        units = {1e8: "亿", 1e4: "万"} if amount % 10 == 0 else {}  # nobody writes 8.0025万
+        scale = scale or abs(amount)
     else:
         units = {1e6: "M", 1e3: "k"}
     # An amount below a tenth of the unit takes a smaller one: +3k instead of +0.003M.

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 SCRIPT = """
-from journeysim import word_of_mouth_models as registry
+from journeysim.catalogue import word_of_mouth_models as registry
 from typing import Literal
 registry.MODELS["gossip"] = registry.MODELS["well_mixed"]._replace(label="gossip model")
 registry.ModelName = Literal[*registry.MODELS]

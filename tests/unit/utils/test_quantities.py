@@ -25,7 +25,7 @@ from journeysim.utils import quantities
         ("amount", (135_000, "EUR"), "135,000 EUR", "13.5万欧元"),
         ("money", (-13_120.7, "CNY"), "13,100 CNY", "1.31万元"),
         ("money", (4.3, "CNY"), "4.30 CNY", "4.30 元"),
-        ("entered_money", (80_025, "CNY"), "80,025 CNY", "8.0025万元"),
+        ("entered_money", (80_025, "CNY"), "80,025 CNY", "80,025 元"),
         ("entered_money", (0.04, ""), "0.04", ""),
     ],
 )
