@@ -1,4 +1,4 @@
-"""Detection of options that change how many cases end without a named outcome.
+"""Cases that end without a named outcome: the warning about them, and options that change their number.
 
 When some cases end and others continue on a later day, the ending could be a completion or a drop-out. Both
 save contacts, so an option that changes the share of such an exit cannot be ranked until the map classifies
@@ -11,23 +11,27 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from itertools import product
+from itertools import compress, product
 from typing import Any, NamedTuple
 
 import numpy as np
 import yaml
 
+from journeysim.errors import Problem
 from journeysim.journey.checks.outcomes import (
     flag_needs_reaching_outcomes,
     iter_reachable_rules,
     list_named_outcomes,
 )
+from journeysim.journey.expected.endings import compute_endings
 from journeysim.journey.expected.routes import RuleShare, compute_fundamental_matrix, iter_rule_shares
 from journeysim.journey.expected.workload import find_arriving_kinds
+from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, remove_withdrawals
-from journeysim.language import _
+from journeysim.journey.yaml.document import Document, Loc, get_nested
+from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
 
@@ -350,3 +354,41 @@ def format_flow_yaml(value: Any) -> str:
         [value], default_flow_style=True, sort_keys=False, allow_unicode=True, width=1 << 20
     )
     return text.strip()[1:-1]
+
+
+def find_successes(journey: Journey) -> dict[str, str]:
+    """Return the first success that each need can reach, for the needs that have one."""
+    found: dict[str, str] = {}
+    for name in (name for name, outcome in journey.outcomes.items() if outcome.kind == "success"):
+        for need in compress(journey.needs, flag_needs_reaching_outcomes(journey, [name])):
+            found.setdefault(need, name)
+    return found
+
+
+def warn_of_unnamed_endings(
+    journey: Journey, document: Document, successes: Mapping[str, str]
+) -> Iterator[Problem]:
+    """Warn wherever a need that has one of `find_successes` is served but ends without an outcome."""
+    for (step, position), needs in compute_endings(journey).unnamed.items() if successes else ():
+        if not (winnable := [need for need in successes if need in needs]):
+            continue
+        outcome = successes[winnable[0]]
+        loc, edit = _suggest_outcome(document, step, position, outcome)
+        if len(winnable) < len(needs):  # the other needs must not earn this success
+            rule = {"when": {"need": winnable}, "to": LEAVE, "outcome": outcome}
+            edit = lazy_format("give them a rule of their own, such as {}", format_flow_yaml(rule))
+        problem = gettext_noop("cases that end here have no outcome, so they count against the success rate")
+        hint = lazy_format("if they succeed, {}; if not, use an outcome with kind: loss instead", edit)
+        yield make_problem(document, loc, problem, hint=hint, key=True)
+
+
+def _suggest_outcome(document: Document, step: str, position: int, outcome: str) -> tuple[Loc, str]:
+    """Return the place of an ending, and the edit that names it in the form in which it is written."""
+    loc = ("touchpoints", step, "next")
+    rules, line = get_nested(document.data, loc), f"outcome: {format_flow_yaml(outcome)}"
+    if not rules or document.is_default(loc):
+        return loc[:-1], lazy_format("add {} to this step", line)
+    if rules[position].keys() == {"to"}:  # a short form has no room for an outcome
+        rule = format_flow_yaml(rules[position] | {"outcome": outcome})
+        return (*loc, position), lazy_format("write this rule as {}", rule)
+    return (*loc, position), lazy_format("add {} to this rule", line)

@@ -14,9 +14,10 @@ from math import isclose, log1p
 from statistics import fmean
 from typing import Any
 
+from journeysim.journey.checks.outcomes import flag_needs_reaching_outcomes
 from journeysim.journey.schema.customers import Segment
 from journeysim.journey.schema.model import PHONE_CHANNELS, SELF_SERVICE_CHANNELS, Journey
-from journeysim.journey.schema.touchpoints import ROUTE_KEYS, Touchpoint
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, ROUTE_KEYS, Touchpoint
 from journeysim.journey.yaml.document import Loc, get_nested
 from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.market.customers.satisfaction import is_resolving_complaints
@@ -27,8 +28,34 @@ from journeysim.market.retention.churn import compute_annual_hazard
 from journeysim.market.retention.programmes import is_active
 from journeysim.market.settings import Market, count_whole_months
 from journeysim.scenario.effects.prerequisites import Prerequisite, list_prerequisites
-from journeysim.scenario.effects.state_entry import NO_ENTRY_HINT, can_enter
 from journeysim.scenario.scenario import Option
+
+NO_ENTRY_HINT = gettext_noop(
+    "a route must end in one of its outcomes, and joined_by needs an option or programme that brings such "
+    "customers; its probability, rate and segments' shares must be above 0"
+)
+
+
+def can_enter(option: Option, name: str) -> bool:
+    """Return whether an option has a state of this name in which some customer can ever be."""
+    if (market := option.market) is None or (form := market.states.get(name)) is None:
+        return False
+    programmes = market.programmes.values()
+    is_used = {
+        "new_customers": option.new_customers > 0,
+        "referral": any(each.referral_conversion_rate for each in programmes),
+        "win_back": any(each.win_back and each.after_months for each in programmes),
+    }
+    maps = [each for branch in market.banks[OURS].branches for each in (branch.journey, branch.usual) if each]
+    has_cause = (
+        bool(form.bad_visits or {*form.outcomes} & {*BUILT_IN_OUTCOMES})
+        or any(is_used.get(way, True) for way in form.joined_by)
+        or any(any(flag_needs_reaching_outcomes(each, form.outcomes)) for each in maps)
+    )
+    shares = dict(zip(market.segments, market.segment_share, strict=True))
+    return any(shares[each] for each in form.segments or shares) and bool(
+        form.initial_share or form.entering_per_year or (has_cause and form.probability)
+    )
 
 
 @dataclass(frozen=True)

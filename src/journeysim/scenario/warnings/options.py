@@ -10,7 +10,7 @@ from itertools import islice
 from journeysim.branch.model.day_plan import compute_expected_arrivals
 from journeysim.errors import Problem
 from journeysim.journey.checks.day_texts import describe_calendar_gaps
-from journeysim.journey.checks.unnamed_endings import find_successes, warn_of_unnamed_endings
+from journeysim.journey.checks.unnamed_exits import find_successes, warn_of_unnamed_endings
 from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.yaml.document import Document, get_entries
 from journeysim.language import lazy_format

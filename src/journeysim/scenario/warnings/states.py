@@ -14,7 +14,7 @@ from journeysim.market.parameters.state_schema import CustomerState
 from journeysim.market.retention.churn import compute_annual_hazard
 from journeysim.market.retention.states import compute_switching_hazard
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
-from journeysim.scenario.effects.state_entry import NO_ENTRY_HINT, can_enter
+from journeysim.scenario.effects.key_uses import NO_ENTRY_HINT, can_enter
 from journeysim.scenario.scenario import Option
 
 _MAX_QUIET_MONTHS = 60
