@@ -331,6 +331,8 @@ labels:                           # shown with --lang zh; commands and data file
       kiosk: 自助办理
       vip_counter: 贵宾柜台
       approval: 主管授权
+      cash_approval: 现金业务授权
+      account_approval: 账户业务授权
       adviser: 理财洽谈
       vip_adviser: 贵宾理财
       appointment: 预约面谈

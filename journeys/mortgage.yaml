@@ -125,6 +125,8 @@ labels:                           # shown with --lang zh; commands and data file
       signed: 已签约
       not submitted: 未提交
       stops: 中途放弃
+      loses_interest: 失去兴趣
+      refused: 审批未通过
       not interested: 不再考虑
       declined: 未获批准
       phone_advisers: 电话顾问

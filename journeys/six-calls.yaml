@@ -322,6 +322,7 @@ labels:                           # shown with --lang zh; commands and data file
       signature: 签订合同
       question: 还有疑问
       incomplete: 材料不全
+      still_incomplete: 材料仍不全
       incomplete_self_employed: 自雇人士材料不全
       reminder_too_late: 未及时提醒
       and_again: 又未及时提醒

@@ -137,6 +137,7 @@ def desk_then(route, **keys):
             desk_then("leave", failure_rate=0.1, if_failed="advice"),
             "10% fail and go to advice; otherwise the end",
         ),
+        (desk_then({"to": "advice", "after": "0.25 working days"}), "then advice after 0.25 working days"),
         (desk_then({"to": "advice", "after": "1 day"}), "then advice after 1 day"),
         (desk_then({"to": "advice", "after": "1-3 working days"}), "2 working days (1 to 3 working days)"),
         (

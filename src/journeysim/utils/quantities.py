@@ -124,9 +124,9 @@ def format_rough_duration(minutes: float) -> str:
     return _(text).format(n=format_mean_count(minutes / size, whole_from=10 if size >= 1 else 0))
 
 
-def format_days(days: float, *, in_working_days: bool = False) -> str:
-    """Format a number of days or working days, with one decimal at most."""
-    number = f"{round(days, 1):g}"
+def format_days(days: float, *, in_working_days: bool = False, decimals: int = 1) -> str:
+    """Format a number of days or working days, with at most ``decimals`` places."""
+    number = f"{round(days, decimals):g}"
     count = 1 if number == "1" else 2
     if in_working_days:
         return translate_plural("{n} working day", "{n} working days", count).format(n=number)
@@ -146,19 +146,23 @@ _MONEY_UNITS = {
 }
 """Minimum amount, scale factor and word of each unit. An amount that rounds to 1,000 thousand is a million.
 """
+IN_FULL = 1.0
+"""The ``scale`` at which `format_amount` writes every digit in Chinese too."""
 _CHINESE_CURRENCY_NAMES = {
     "CNY": "元", "RMB": "元", "EUR": "欧元", "USD": "美元", "GBP": "英镑", "HKD": "港元", "JPY": "日元",
 }  # fmt: skip
 
 
-def format_amount(amount: float, currency: str = "", *, is_signed: bool = False, scale: float = 0.0) -> str:
+def format_amount(
+    amount: float, currency: str = "", *, is_signed: bool = False, scale: float = 0.0, beside: float = 0.0
+) -> str:
     """Format an amount that is already rounded: ``135,000 EUR``, or ``13.5万欧元`` in Chinese.
 
-    Where there is no room, pass the largest amount beside it as ``scale``, and English has ``135k``.
+    Where there is no room, pass the largest amount beside it as ``scale``, and English has ``135k``. To
+    share a unit with that amount only in Chinese, as the ends of a range do, pass it as ``beside``.
     """
     if get_language() == "zh":
-        units = {1e8: "亿", 1e4: "万"} if amount % 10 == 0 else {}  # nobody writes 8.0025万
-        scale = scale or abs(amount)
+        units, scale = {1e8: "亿", 1e4: "万"}, scale or beside or abs(amount)
     else:
         units = {1e6: "M", 1e3: "k"}
     # An amount below a tenth of the unit takes a smaller one: +3k instead of +0.003M.
@@ -178,7 +182,7 @@ def format_money(value: float, currency: str, digits: int = 3, cents_below: floa
 
 def format_entered_money(amount: float, currency: str) -> str:
     """Format an amount in full, as it was entered, with its currency and without a sign."""
-    return format_amount(round(amount, 0) or round_significant(amount, 1), currency)
+    return format_amount(round(amount, 0) or round_significant(amount, 1), currency, scale=IN_FULL)
 
 
 def append_unit(text: str, unit: str) -> str:

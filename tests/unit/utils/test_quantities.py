@@ -34,3 +34,10 @@ def test_style(style, arguments, english, chinese):
     assert write(*arguments) == english
     with use_language("zh"):
         assert write(*arguments) == (chinese or english)
+
+
+def test_chinese_range_has_one_unit():
+    with use_language("zh"):
+        assert quantities.format_amount(9_000, is_signed=True, beside=230_000) == "+0.9万"
+        assert quantities.format_entered_money(24_960, "CNY") == "24,960 元"
+    assert quantities.format_amount(9_000, beside=230_000) == "9,000"

@@ -8,6 +8,7 @@
 - ``environment``: the clock, and the order of simultaneous timeouts.
 - ``queue_rules``, ``user_rules``: extensions of the resource for optional queue rules and for custom rules.
 - ``simulate``: the loop over days, and the conversion of their steps to arrays.
+- ``live_day``: a day that moves on tick by tick, so that cases can add visits to it.
 - ``user_processes``: users' own processes, and the handle through which they watch and manage the branch.
 - ``staff_moves``: the staff whom those processes add, remove, pause or lend.
 

@@ -137,7 +137,7 @@ def _list_routes(journey: Journey, name: str, following: str, kinds: Kinds) -> I
     if point.failure_rate:
         route = _describe_route(point.get_rules("if_failed"), kinds)
         text = _("{share} fail and {route}") if route else _("{share} fail and leave")
-        yield text.format(share=format_percent(point.failure_rate, 2), route=route)
+        yield text.format(share=format_percent(point.failure_rate), route=route)
     is_parallel = name in find_parallel_steps(journey)
     end = _("the case goes on") if is_parallel else _("the end")
     route = _describe_route(point.get_rules("next"), kinds, end, is_end_implied=not is_parallel) or end
@@ -250,7 +250,7 @@ def _format_delay(rule: RoutingRule, kinds: Kinds) -> str:
 
 
 def _format_working_days(minutes: float) -> str:
-    return format_days(minutes / MINUTES_PER_DAY, in_working_days=True)
+    return format_days(minutes / MINUTES_PER_DAY, in_working_days=True, decimals=2)
 
 
 def describe_scoring(journey: Journey, rules: WaitingRules, unused: Collection[str]) -> Iterator[Line]:

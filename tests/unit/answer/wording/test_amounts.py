@@ -40,7 +40,8 @@ def test_amounts_are_abbreviated_only_for_lack_of_room():
         months=12,
     )
     assert not re.search(r"\d[kM]\b", format_answer(run, 100, in_full=True))
-    assert re.search(r"\dk to \+\d+k", format_answer(run, 66, in_full=True))
+    assert not re.search(r"\d[kM]\b", format_answer(run, 66, in_full=True))  # which has more blocks instead
+    assert re.search(r"\dk to \+\d+k", format_answer(run, 66))
     label, _level, difference, _other = build_comparison_table(run).rows[-1]
     assert (label, difference.split()[0]) == ("3-year NPV CNY", "+30,000")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pickle
 
 import pytest
-from tests.unit.answer.decision.test_targets import MAP
+from tests.unit.answer.decision.choice.test_targets import MAP
 
 import journeysim
 from journeysim.answer.decision.caveats import find_notes
