@@ -28,7 +28,7 @@ import functools
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from gettext import NullTranslations
@@ -294,6 +294,14 @@ def join_names(names: Iterable[str], conjunction: str = "and") -> str:
 def join_with_commas(names: Iterable[str]) -> str:
     """Join names with commas, using the punctuation of the output language."""
     return join_messages(names, _COMMA)
+
+
+def abridge(
+    texts: Sequence[str], most: int, rest: str = gettext_noop("and {n} more"), spare: int = 1
+) -> list[str]:
+    """Return the first ``most`` texts and a count of the rest, or all if at most ``spare`` would be left."""
+    more = len(texts) - most
+    return [*texts[:most], _(rest).format(n=more)] if more > spare else [*texts]
 
 
 def join_sentences(sentences: Iterable[str]) -> str:

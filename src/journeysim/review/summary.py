@@ -11,6 +11,7 @@ from journeysim.errors import format_command
 from journeysim.journey.checks.day_texts import format_date_range
 from journeysim.language import (
     _,
+    abridge,
     gettext_noop,
     join_names,
     join_sentences,
@@ -67,7 +68,7 @@ def format_month(month: MonthSummary) -> str:
             )
     lines += [""] if lines and month.sections else []
     for section in month.sections:
-        lines += format_labelled(section.heading, _truncate_lines(section.texts))
+        lines += format_labelled(section.heading, abridge(section.texts, _MAX_SECTION_LINES, spare=0))
     return "\n".join(lines)
 
 
@@ -239,11 +240,6 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
             since=since,
             closed=successor.closed_branch,
         )
-
-
-def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
-    more = len(texts) - _MAX_SECTION_LINES
-    return texts if more <= 0 else [*texts[:_MAX_SECTION_LINES], _("and {n} more").format(n=more)]
 
 
 def _list_review_items(month: BankMonth) -> Iterator[str]:

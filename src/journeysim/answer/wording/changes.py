@@ -20,19 +20,19 @@ from journeysim.answer.wording.settings import (
     has_words,
     name_members,
     name_setting,
-    split_branch,
 )
 from journeysim.errors import format_inline_value
 from journeysim.journey.schema.forms.sketch import to_short_map
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.scalars import as_calendar_days, is_duration, parse_duration
-from journeysim.language import _, capitalise, gettext_noop, translate_name, translate_plural
+from journeysim.language import _, abridge, capitalise, gettext_noop, translate_name, translate_plural
 from journeysim.scenario.changes.typed_changes import find_adjustment
 from journeysim.scenario.effects.closures import list_closures
 from journeysim.scenario.effects.values_in_effect import (
     ChangedSetting,
     ValueChange,
     get_branch_maps,
+    split_branch,
     split_changes,
     to_typed_value,
 )
@@ -82,7 +82,7 @@ def label_changes(before: Option | None, after: Option, changes: Iterable[tuple[
 
 def summarise_changes(scenario: Scenario, option: Option, most: int = _MAX_CHANGES) -> str:
     """Return one sentence with an option's first changes and their terms, or nothing if it has none."""
-    changes = _abridge([each.sentence for each in describe_changes(scenario, option)], most)
+    changes = abridge([each.sentence for each in describe_changes(scenario, option)], most)
     text = add_full_stop(_("; ").join([*changes, *describe_terms(scenario, option)])) if changes else ""
     return text if re.match(r"\w+\.\S", text) else capitalise(text)  # a path keeps its spelling
 
@@ -117,7 +117,7 @@ def describe_map_differences(first: Journey, other: Journey, ignored: Sequence[s
     texts = dict.fromkeys(("journey", *Journey.list_keys("description", "display")))
     maps = ValueChange("", *(to_short_map(each.document).data | texts for each in (first, other)))
     differences = (each for each in maps.split(is_whole=lambda _change: False) if each.path not in ignored)
-    return _abridge([_label_value(each) for each in differences if each.old != each.new], _MAX_CHANGES)
+    return abridge([_label_value(each) for each in differences if each.old != each.new], _MAX_CHANGES)
 
 
 def state_change(kind: str, **facts: Any) -> str:
@@ -160,8 +160,8 @@ def _word_setting(setting: ChangedSetting) -> ChangeText:
         *(_word_value(each, setting, amount) for each in values), strict=True
     )
     is_one_step = bool(adjustment) and len(values) > 1  # "up by 1" is shorter than each branch's numbers
-    sentence = _("; ").join(_abridge(sentences)) if all(sentences) and not is_one_step else ""
-    return ChangeText(sentence, _("; ").join(_abridge(labels)), is_one_step or any(needs_label))
+    sentence = _("; ").join(abridge(sentences, _MAX_VALUES)) if all(sentences) and not is_one_step else ""
+    return ChangeText(sentence, _("; ").join(abridge(labels, _MAX_VALUES)), is_one_step or any(needs_label))
 
 
 def _word_value(change: ValueChange, setting: ChangedSetting, amount: str) -> ChangeText:
@@ -284,8 +284,3 @@ def _is_short(change: ValueChange) -> bool:
         len(format_value_in_effect(change.path, each)) <= _MAX_VALUE_LENGTH
         for each in (change.old, change.new)
     )
-
-
-def _abridge(lines: Sequence[str], most: int = _MAX_VALUES) -> list[str]:
-    more = len(lines) - most
-    return [*lines[:most], _("and {n} more").format(n=more)] if more > 1 else [*lines]

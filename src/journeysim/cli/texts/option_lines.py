@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from journeysim.cli.texts import map_lines
-from journeysim.cli.texts.map_lines import describe_rushes
-from journeysim.cli.texts.phrases import Line, join_clauses, list_briefly
+from journeysim.cli.texts.map_lines import describe_rushes, describe_volume
+from journeysim.cli.texts.phrases import Line, group_alike, join_clauses, list_briefly
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_lazy
 from journeysim.market.settings import MarketBranch
@@ -58,17 +57,14 @@ def describe_branches(branches: Sequence[MarketBranch]) -> Iterator[Line]:
     """Yield each branch's volume and how it differs from the first, on one line for those that are alike."""
     first, maps = branches[0], {id(branch.journey): branch.journey for branch in branches}
     by_map = {key: _compare_maps(first.journey, journey) for key, journey in maps.items()}
-    alike = defaultdict[tuple[str, ...], list[str]](list)
+    clauses = {branch.name: [*by_map[id(branch.journey)]] for branch in branches}
     for branch in branches:
-        clauses = [*by_map[id(branch.journey)]]
         if branch.customers != first.customers:
             text = _("customers who live nearby: {first:,} → {own:,}")
-            clauses.append(text.format(first=first.customers, own=branch.customers))
+            clauses[branch.name].append(text.format(first=first.customers, own=branch.customers))
         if branch.nearest:
-            clauses.append(_("nearest to {name}").format(name=list_briefly([branch.nearest])))
-        alike[*clauses].append(branch.name)
-    for said, names in alike.items():
-        yield Line(join_clauses(list_briefly(names), said), list_briefly(names))
+            clauses[branch.name].append(_("nearest to {name}").format(name=list_briefly([branch.nearest])))
+    yield from group_alike(clauses)
     text = _("differences are from {name}, which the lines below describe")
     yield Line(text.format(name=list_briefly([first.name])))
 
@@ -77,5 +73,5 @@ def _compare_maps(first: Journey, journey: Journey) -> list[str]:
     """Return a branch's volume, followed by the other differences from the first branch's map."""
     from journeysim.answer.wording.changes import describe_map_differences  # slow to import
 
-    usual, volume = map(map_lines.describe_volume, (first, journey))
+    usual, volume = map(describe_volume, (first, journey))
     return [volume, *describe_map_differences(first, journey, _VOLUME_PATHS if volume != usual else ())]

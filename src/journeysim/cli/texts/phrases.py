@@ -20,7 +20,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import to_day_keys
 from journeysim.journey.yaml.document import Loc, format_loc
 from journeysim.journey.yaml.keys import get_facts
-from journeysim.language import _, gettext_noop, translate_name
+from journeysim.language import _, abridge, gettext_noop, translate_name
 from journeysim.utils.quantities import format_mean_duration, format_percent
 from journeysim.utils.units import format_time
 
@@ -77,10 +77,7 @@ def list_alternatives(names: Iterable[str]) -> str:
 
 
 def _shorten(names: Iterable[str]) -> list[str]:
-    shown = [*map(translate_name, names)]
-    if (more := len(shown) - _MAX_LISTED) > 1:
-        shown[_MAX_LISTED:] = [_("{n} others").format(n=more)]
-    return shown
+    return abridge([*map(translate_name, names)], _MAX_LISTED, gettext_noop("{n} others"))
 
 
 def join_alternatives(texts: Iterable[str]) -> str:

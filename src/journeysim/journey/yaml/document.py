@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from importlib import metadata
 from pathlib import Path
@@ -221,6 +221,15 @@ def with_nested(data: Any, loc: Loc, value: Any) -> Any:
     if changed[loc[0]] is None:
         del changed[loc[0]]
     return changed
+
+
+def rewrite_values(data: Any, rule: Callable[[str, Any], Any], path: str = "") -> Any:
+    """Return nested data with each value replaced by what a rule makes of its dotted path and itself."""
+    if isinstance(data, dict):
+        data = {key: rewrite_values(value, rule, f"{path}.{key}") for key, value in data.items()}
+    elif isinstance(data, list):
+        data = [rewrite_values(value, rule, path) for value in data]
+    return rule(path, data)
 
 
 def overlaps_any(loc: Loc, others: Iterable[Loc]) -> bool:

@@ -8,14 +8,13 @@ from dataclasses import dataclass
 
 from journeysim.answer.decision.records import Finding
 from journeysim.answer.wording.changes import word_change
-from journeysim.answer.wording.settings import split_branch
 from journeysim.errors import InputError
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.report.drawing.formats import build_shown_value, format_score
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
 from journeysim.report.drawing.replicated import ReplicatedValue
-from journeysim.scenario.effects.values_in_effect import get_branch_maps
+from journeysim.scenario.effects.values_in_effect import get_branch_maps, split_branch
 from journeysim.scenario.scenario import Option, Scenario, resolve_option_name
 from journeysim.utils.quantities import format_mean_count, format_rough_duration, format_share
 from journeysim.utils.tones import Tone

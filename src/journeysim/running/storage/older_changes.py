@@ -23,10 +23,17 @@ from journeysim.journey.schema.forms.other_forms import translate_path
 from journeysim.journey.schema.forms.sketch import DAILY_ARRIVALS, HOURLY_ARRIVALS, list_names
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, sort_roster_removals_first
 from journeysim.journey.schema.signs import parse_sign, write_addition
-from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested, overlaps_any, with_nested
+from journeysim.journey.yaml.document import (
+    Document,
+    Loc,
+    get_entries,
+    get_nested,
+    overlaps_any,
+    rewrite_values,
+    with_nested,
+)
 from journeysim.language import gettext_noop, join_names, lazy_format
 from journeysim.market.settings import expand_branch_names
-from journeysim.running.storage.older_runs import rewrite_values
 from journeysim.scenario.changes.shared_changes import read_shared_patches
 from journeysim.scenario.changes.typed_changes import find_adjustment, is_relative
 from journeysim.scenario.loading.scenario_loader import scenario_from_document

@@ -8,7 +8,7 @@ old meaning in `RENAMED_METRICS`. If you remove a behaviour parameter, record it
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -18,7 +18,7 @@ from journeysim.journey.calendar.public_holidays import CHINA, FORMER_RULE
 from journeysim.journey.checks.shifts import UNUSED_CONTRACTS
 from journeysim.journey.schema.demand import IGNORED_SEGMENT
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.document import Document, format_loc
+from journeysim.journey.yaml.document import Document, format_loc, rewrite_values
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.former_presets import find_unknown_keys, remove_parameters
 from journeysim.market.parameters.presets import BEHAVIOUR_KEY, default_behaviour, list_parameters
@@ -158,15 +158,6 @@ def _mark_former_rules(journey: Journey) -> Journey:
     marked._has_former_rules, marked._closed_dates = True, frozenset()
     marked._mirrors_document = journey._mirrors_document
     return marked
-
-
-def rewrite_values(data: Any, rule: Callable[[str, Any], Any], path: str = "") -> Any:
-    """Return nested data with each value replaced by what a rule makes of its dotted path and itself."""
-    if isinstance(data, dict):
-        data = {key: rewrite_values(value, rule, f"{path}.{key}") for key, value in data.items()}
-    elif isinstance(data, list):
-        data = [rewrite_values(value, rule, path) for value in data]
-    return rule(path, data)
 
 
 def _keep_former_calendar(path: str, value: Any) -> Any:

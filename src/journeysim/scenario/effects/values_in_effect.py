@@ -33,7 +33,6 @@ from journeysim.journey.yaml.scalars import (
     is_time_like,
     parse_time,
 )
-from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.settings import Market
 from journeysim.scenario.changes.typed_changes import find_adjustment, is_relative
@@ -183,10 +182,15 @@ def _pair(path: str, old: _Value, new: _Value, typed: Any) -> ValueChange:
     return ValueChange(path, old.written, new.written, None if are_short else means)
 
 
+def split_branch(path: str) -> tuple[list[str], list[str]]:
+    """Return the branch that a path names, if any, and the keys that follow."""
+    parts = split_path(path.removeprefix("journey."))
+    return (parts[1:2], parts[2:]) if parts[0] == "branches" and parts[2:] else ([], parts)
+
+
 def get_branch_maps(option: Option, entry: str = "") -> dict[str, Journey]:
     """Return the maps of all our branches by name, or only of those that one entry of ``branches`` makes."""
-    branches = option.market.banks[OURS].branches if option.market else ()
-    maps = {branch.name: branch.journey for branch in branches} or {"": option.journey}
+    maps = {branch.name: branch.journey for branch in option.our_branches} or {"": option.journey}
     if entry in maps:
         return {entry: maps[entry]}
     return {name: maps[name] for name in maps if not entry or re.fullmatch(rf"{re.escape(entry)} \d+", name)}

@@ -97,27 +97,25 @@ def to_finding(setting: ChangedSetting) -> Finding:
 
 @cache_by_identity(maxsize=64)
 def _list_headcounts(before: Journey, after: Journey) -> tuple[Finding, ...]:
-    """Return what `_find_headcounts` yields, for which it may compare a year of rosters."""
-    return tuple(_find_headcounts(before, after))
+    """Return the findings about each staff group that differs, for which it may compare a year of rosters."""
+    groups = (name for name in before.staff | after.staff if before.staff.get(name) != after.staff.get(name))
+    return tuple(each for group in groups for each in _find_headcounts(before, after, group))
 
 
-def _find_headcounts(before: Journey, after: Journey) -> Iterator[Finding]:
-    """Yield the staff groups whose usual number on duty differs or, failing that, whose range of numbers."""
-    for group in {**before.staff, **after.staff}:
-        if before.staff.get(group) == after.staff.get(group):
-            continue
-        old, new = (_sum_minutes_by_headcount(journey, group) for journey in (before, after))
-        today, value = (minutes.most_common(1)[0][0] for minutes in (old, new))
-        # Five clerks on one day are no more staff than one clerk on five days.
-        is_rearranged = (value - today) * (new.total() - old.total()) < 0
-        goes_both_ways = min(new) < min(old) and max(new) > max(old)
-        if today != value and not (is_rearranged or goes_both_ways):
-            # A long shift changes the usual number, although the rest of the day stays as it was.
-            is_partial = today in new and _leaves_some_hours_alone(before, after, group)
-            partial = [*_find_part_time_change(before, after, group)] if is_partial else []
-            yield from partial or [_compare_headcounts(group, today, value)]
-        elif (min(old), max(old)) != (min(new), max(new)):
-            yield from _find_part_time_change(before, after, group)
+def _find_headcounts(before: Journey, after: Journey, group: str) -> Iterator[Finding]:
+    """Yield how a staff group's usual number on duty differs or, failing that, its range of numbers."""
+    old, new = (_sum_minutes_by_headcount(journey, group) for journey in (before, after))
+    today, value = (minutes.most_common(1)[0][0] for minutes in (old, new))
+    # Five clerks on one day are no more staff than one clerk on five days.
+    is_rearranged = (value - today) * (new.total() - old.total()) < 0
+    goes_both_ways = min(new) < min(old) and max(new) > max(old)
+    if today != value and not (is_rearranged or goes_both_ways):
+        # A long shift changes the usual number, although the rest of the day stays as it was.
+        is_partial = today in new and _leaves_some_hours_alone(before, after, group)
+        partial = [*_find_part_time_change(before, after, group)] if is_partial else []
+        yield from partial or [_compare_headcounts(group, today, value)]
+    elif (min(old), max(old)) != (min(new), max(new)):
+        yield from _find_part_time_change(before, after, group)
 
 
 def _compare_headcounts(group: str, today: int, value: int) -> Finding:
