@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from journeysim.journey.sketches.plan import Plan, is_unknown
 from journeysim.journey.sketches.waits import format_duration
-from journeysim.language import _, gettext_noop, join_with_commas, translate_lazy, translate_plural
+from journeysim.language import _, format_list, gettext_noop, translate_lazy, translate_plural
 from journeysim.tables.sketches.model import Link, Note, Step
 from journeysim.utils.text_tables import format_labelled, measure_display_width, pad, truncate
 
@@ -28,12 +26,12 @@ def format_reading(plan: Plan, file_name: str) -> str:
     sketch, steps, groups = plan.sketch, plan.sketch.steps, plan.groups
     stages = [*dict.fromkeys(filter(None, (step.texts.get("stage") for step in steps)))]
     behind = [step.name for step in steps if step.is_back_office]
-    customers = _join(plan.customers) or _("not named")
-    software = _join(_mark(name, is_guess=is_guess) for name, is_guess in plan.software.items())
+    customers = format_list(plan.customers) or _("not named")
+    software = format_list(_mark(name, is_guess=is_guess) for name, is_guess in plan.software.items())
     unknown = [] if sketch.is_export else [*filter(is_unknown, groups)]
-    roles = _join(f"{role}={translate_lazy(heading)}" for role, heading in sketch.columns.items())
+    roles = format_list(f"{role}={translate_lazy(heading)}" for role, heading in sketch.columns.items())
     sections = {
-        _("Stages"): [_join(stages)] * bool(stages),
+        _("Stages"): [format_list(stages)] * bool(stages),
         _("Delays"): [
             _label(
                 f"{step.name} → {link.to.name}",
@@ -45,7 +43,7 @@ def format_reading(plan: Plan, file_name: str) -> str:
         ]
         or [_("none")],
         _("Routes"): [
-            _label(step.name, _join(map(_describe_link, step.links)))
+            _label(step.name, format_list(map(_describe_link, step.links)))
             for step, following in zip(steps, [*steps[1:], None], strict=True)
             if [link.to for link in step.links] not in ([following], [None])
         ],
@@ -58,9 +56,9 @@ def format_reading(plan: Plan, file_name: str) -> str:
             for link in step.links
             if link.to is None
         ],
-        _("Back office"): [_join(behind)] * bool(behind),
+        _("Back office"): [format_list(behind)] * bool(behind),
         _("Customer"): [_mark(customers, is_guess=plan.is_customer_guessed)],
-        _("Staff"): [_join(groups) or _("none")]
+        _("Staff"): [format_list(groups) or _("none")]
         + [_("if {names} is software, add --software NAME").format(names=" / ".join(unknown))]
         * bool(unknown),
         _("Software"): [_("{names} (never paid or queued for)").format(names=software)] * bool(software)
@@ -78,10 +76,6 @@ def format_reading(plan: Plan, file_name: str) -> str:
     return "\n".join(
         [head.format(n=len(steps), file=file_name), "", *_tabulate_boxes(plan), "", *lines, "", hint, ""]
     )
-
-
-def _join(texts: Iterable[str]) -> str:
-    return translate_lazy(join_with_commas(texts))
 
 
 def _label(label: str, text: str) -> str:
@@ -110,7 +104,9 @@ def _describe_box(plan: Plan, box: Step) -> tuple[str, str, str]:
     if box.kind in (None, "event", "ending", "marker") or not box.duration:
         return kind, "-", "-"
     time = box.wait_before if box.wait_before and not box.duration.minutes else box.duration
-    who = _join(plan.staff[box] or box.actors or ()) or ("" if box.kind == "software" else _("customer"))
+    who = format_list(plan.staff[box] or box.actors or ()) or (
+        "" if box.kind == "software" else _("customer")
+    )
     return (
         kind,
         mark(truncate(who, _ACTOR_WIDTH)),
@@ -121,7 +117,7 @@ def _describe_box(plan: Plan, box: Step) -> tuple[str, str, str]:
 def _describe_link(link: Link) -> str:
     share = f"{100 * (link.share or 0):.3g}% " if link.share != 1 else ""
     text = f"{share}→ {link.to.name if link.to else _('end of the journey')}"
-    notes = _join(filter(None, (link.label, _("guess") if link.is_guess else "")))
+    notes = format_list(filter(None, (link.label, _("guess") if link.is_guess else "")))
     return _("{} ({})").format(text, notes) if notes else text
 
 

@@ -710,10 +710,7 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet], guessed:
             hint = join_messages([lazy_format(hint), log, lazy_format(_STEP_COLUMN_HINT)])
         raise InputError.at(str(table), problem, value, hint) from None
     grid = group_by_working_day(as_listed)
-    by_weekday: dict[int, list[Mapping[int, float]]] = {}
-    for day, counts in grid.counts.items():
-        by_weekday.setdefault(day.weekday(), []).append(counts)
-    typical = {weekday: find_typical_span(days, grid.slot_min) for weekday, days in by_weekday.items()}
+    typical = {weekday: find_typical_span(days, grid.slot_min) for weekday, days in grid.by_weekday.items()}
     spans = {weekday: span for weekday, span in typical.items() if span is not None}
     if not spans:
         raise InputError.at(str(table), "counts above 0 are required")

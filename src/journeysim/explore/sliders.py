@@ -17,15 +17,7 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.scalars import FACTOR_LIMITS
-from journeysim.language import (
-    LANGUAGES,
-    _,
-    gettext_noop,
-    lazy_format,
-    translate_name,
-    use_language,
-)
-from journeysim.market.customers.state import OURS
+from journeysim.language import LANGUAGES, _, gettext_noop, lazy_format, translate_name, use_language
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.utils.quantities import format_days
@@ -255,9 +247,8 @@ def convert_to_changes(sliders: Sequence[Slider], values: Mapping[str, int], tod
             for path, value in _iter_changes(slider, steps[slider.name], journey, today)
         } | dict(change_delays(journey, steps))
 
-    branches = () if today.market is None else today.market.banks[OURS].branches
     common = change_map(today.journey)
-    by_branch = {branch.name: change_map(branch.journey) for branch in branches}
+    by_branch = {branch.name: change_map(branch.journey) for branch in today.our_branches}
     if all(changes == common for changes in by_branch.values()):
         return common
     return {

@@ -296,12 +296,23 @@ def join_with_commas(names: Iterable[str]) -> str:
     return join_messages(names, _COMMA)
 
 
+def format_list(texts: Iterable[str]) -> str:
+    """Join texts with commas, and translate the result into the current language."""
+    return translate_lazy(join_with_commas(texts))
+
+
 def abridge(
     texts: Sequence[str], most: int, rest: str = gettext_noop("and {n} more"), spare: int = 1
 ) -> list[str]:
     """Return the first ``most`` texts and a count of the rest, or all if at most ``spare`` would be left."""
     more = len(texts) - most
     return [*texts[:most], _(rest).format(n=more)] if more > spare else [*texts]
+
+
+def add_details(text: str, details: Iterable[str]) -> str:
+    """Return a text followed by its details in brackets, if it has any."""
+    listed = _(", ").join(filter(None, details))
+    return _("{move} ({limits})").format(move=text, limits=listed) if listed else text
 
 
 def join_sentences(sentences: Iterable[str]) -> str:

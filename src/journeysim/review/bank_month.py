@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Executor, Future, as_completed
@@ -46,9 +45,7 @@ from journeysim.calibration.validation.prediction import (
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, suggest_name
 from journeysim.journey.schema.limitations import Limitation
-from journeysim.journey.yaml.inner_map import (
-    read_map_data,
-)
+from journeysim.journey.yaml.inner_map import read_map_data
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
@@ -59,11 +56,7 @@ from journeysim.review.other_branches import (
     detect_migrations,
     find_review_month,
 )
-from journeysim.review.realised_effects import (
-    ImplementedChange,
-    evaluate_changes,
-    find_implemented_options,
-)
+from journeysim.review.realised_effects import ImplementedChange, evaluate_changes, find_implemented_options
 from journeysim.running.parallel.processes import open_pool
 from journeysim.scenario.options.building import load_map
 from journeysim.tables.cell_dates import DateOrder
@@ -71,7 +64,7 @@ from journeysim.tables.column_names import CUSTOM_NAMES_FILE
 from journeysim.tables.logs.branches import BranchRows, split_by_branch
 from journeysim.tables.logs.cleaning import QualityFinding
 from journeysim.tables.parquet_files import stream_parquet
-from journeysim.utils.files import to_yaml, write_json
+from journeysim.utils.files import read_json_object, to_yaml, write_json
 from journeysim.utils.text_tables import DataTable
 
 T = TypeVar("T")
@@ -580,7 +573,7 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
             texts[language] = asdict(build_summary())
         if figures := texts[language]["figures"]:
             figures["title"] = figures["caption"]  # its name before version 0.8
-    since = _read_month_file(month.folder).get(_SINCE_KEY, {})
+    since = read_json_object(_get_month_path(month.folder)).get(_SINCE_KEY, {})
     if month.month is not None:
         lasting = {
             branch.name: max(days).isoformat()
@@ -597,7 +590,7 @@ def load_change_dates(bank: Path, before: date) -> dict[str, date]:
     Only lasting changes that were reported before the given month count.
     """
     since: dict[str, date] = {}
-    for first, branches in sorted(_read_month_file(bank).get(_SINCE_KEY, {}).items()):
+    for first, branches in sorted(read_json_object(_get_month_path(bank)).get(_SINCE_KEY, {}).items()):
         if date.fromisoformat(first) < before:
             since |= {name: date.fromisoformat(day) for name, day in branches.items()}
     return since
@@ -614,7 +607,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         No summary has been saved, or the file cannot be read.
     """
     try:
-        saved = _read_month_file(bank)[get_language()]
+        saved = read_json_object(_get_month_path(bank))[get_language()]
         if figures := saved.get("figures"):
             figures.setdefault("caption", figures.get("title"))  # its name before version 0.8
         return TypeAdapter(MonthSummary).validate_python(saved)
@@ -636,15 +629,6 @@ def load_change_messages(bank: Path) -> tuple[str, ...]:
         *month.reasons,
         *(text for part in month.sections if part.kind == "changed" for text in part.texts),
     )
-
-
-def _read_month_file(bank: Path) -> dict[str, Any]:
-    """Read a bank's ``month.json``, or return an empty dict if it is missing or unreadable."""
-    try:
-        saved = json.loads(_get_month_path(bank).read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return {}
-    return saved if isinstance(saved, dict) else {}
 
 
 def _get_month_path(bank: Path) -> Path:

@@ -8,7 +8,6 @@ whole days are resampled from before the change and scaled to the demand at bran
 
 from __future__ import annotations
 
-import json
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -42,17 +41,14 @@ from journeysim.journey.schema.forms.other_forms import gather_changes
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.recorded_days import build_replay_journey, use_recorded_days, use_typical_days
-from journeysim.journey.yaml.inner_map import (
-    has_inner_map,
-    read_map_text,
-)
+from journeysim.journey.yaml.inner_map import has_inner_map, read_map_text
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
 from journeysim.market.money import compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.scenario.loading.scenario_loader import ALL_BRANCHES, load_scenario
 from journeysim.scenario.options.building import load_map
-from journeysim.utils.files import make_folder, write_json
+from journeysim.utils.files import make_folder, read_json_object, write_json
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 
@@ -153,9 +149,9 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
 def load_forecasts(question: Path) -> list[OptionForecast]:
     """Load a scenario's saved forecasts, or return an empty list if the file is missing or invalid."""
     try:
-        document = json.loads(_get_forecast_path(question).read_text(encoding="utf-8"))
+        document = read_json_object(_get_forecast_path(question))
         return [OptionForecast(**forecast) for forecast in document["promises"]]
-    except (OSError, ValueError, KeyError, TypeError):
+    except (ValueError, KeyError, TypeError):
         return []
 
 

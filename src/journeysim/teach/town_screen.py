@@ -18,7 +18,7 @@ from journeysim.language import gettext_noop, use_language
 from journeysim.teach.lesson_loader import Lesson
 from journeysim.teach.progress import ProgressFactory
 from journeysim.teach.summary_screen import hash_wording
-from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.files import make_folder, read_json_object, write_atomically
 from journeysim.utils.polars_files import read_parquet
 
 SAVED_TOWNS_FOLDER = Path("data") / "towns"
@@ -86,11 +86,8 @@ class TownArchive:
 
     def _read(self) -> dict[str, Any]:
         """Return the content of the file, or nothing if it is missing, damaged or of another year."""
-        try:
-            saved = json.loads(self._file.read_bytes()) if self._file else {}
-        except (OSError, ValueError):
-            return {}
-        return saved if isinstance(saved, dict) and saved.get("run") == self._year_id else {}
+        saved = read_json_object(self._file) if self._file else {}
+        return saved if saved.get("run") == self._year_id else {}
 
     def _write(self) -> None:
         if self._file is not None:

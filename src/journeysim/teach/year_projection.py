@@ -37,7 +37,7 @@ from journeysim.teach.npv_need import may_show_npv, omit_npv
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import is_reworded, record_chain
 from journeysim.teach.town_screen import TownArchive
-from journeysim.utils.files import make_folder, write_atomically
+from journeysim.utils.files import make_folder, read_json_object, write_atomically
 
 SAVED_YEARS_FILE = Path("data") / "years.json"
 """The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
@@ -304,8 +304,4 @@ def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
     """Read all cached one-year simulation results from a lesson's folder."""
     if lesson.document.folder is None:
         return {}
-    try:
-        saved = json.loads((lesson.document.folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return {}
-    return saved if isinstance(saved, dict) else {}
+    return read_json_object(lesson.document.folder / SAVED_YEARS_FILE)

@@ -132,6 +132,15 @@ def format_json(content: Any, *, ascii_only: bool = False) -> str:
     return json.dumps(content, indent=2, ensure_ascii=ascii_only, allow_nan=False)
 
 
+def read_json_object(path: Path) -> dict[str, Any]:
+    """Return the object in a JSON file, or an empty dict if the file is missing, damaged or has none."""
+    try:
+        content = json.loads(path.read_bytes())
+    except (OSError, ValueError):
+        return {}
+    return content if isinstance(content, dict) else {}
+
+
 def write_json(path: Path, content: Any) -> None:
     """Write plain data to a JSON file atomically; see `write_atomically`."""
     write_atomically(path, f"{format_json(content)}\n".encode())

@@ -23,3 +23,8 @@ def find_time_step_s(times: pl.Series) -> int:
     if len(seconds) < _MIN_TIMES:
         return 1
     return next((step for step in _RESOLUTIONS_S if (seconds % step == 0).mean() > NEARLY_ALL_SHARE), 1)
+
+
+def compute_seconds_between(start: str, end: str) -> pl.Expr:
+    """Return the seconds from one column of times to another."""
+    return (pl.col(end) - pl.col(start)).dt.total_milliseconds() / 1000

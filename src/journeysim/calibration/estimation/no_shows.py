@@ -13,6 +13,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE, IntervalEstimate
+from journeysim.calibration.estimation.log_times import compute_seconds_between
 
 _MIN_NO_SHOW_S = 10
 """Shortest time lost per no-show that is worth modelling."""
@@ -23,10 +24,6 @@ _BREAK_FACTOR, _BREAK_MARGIN_S = 3, 60
 _MEDIAN_ERROR_FACTOR = math.sqrt(math.pi / 2) / 1.349
 """Standard error of a median, times the root of the sample size, per unit of interquartile range."""
 _OPTIONAL_COLUMNS = {"called": pl.Datetime("us"), "no_show_s": pl.Float64(), "group": pl.String()}
-
-
-def _compute_seconds_between(start: str, end: str) -> pl.Expr:
-    return (pl.col(end) - pl.col(start)).dt.total_milliseconds() / 1000
 
 
 def add_call_times(steps: pl.DataFrame) -> pl.DataFrame:
@@ -89,7 +86,7 @@ def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
     """
     calls = tickets.filter(~pl.col("served"))
     followed = calls.filter(pl.col("next_arrived") <= pl.col("call"))
-    lost = followed.select(_compute_seconds_between("call", "next_call")).to_series().to_numpy()
+    lost = followed.select(compute_seconds_between("call", "next_call")).to_series().to_numpy()
     if lost.size < MIN_SAMPLE_SIZE:
         lost = calls["no_show_s"].drop_nulls().to_numpy()
     if lost.size < MIN_SAMPLE_SIZE:
@@ -119,7 +116,7 @@ def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
     calls = calls.filter("served", "served_2", pl.col("wait_s") > 0).select("date", "started", *ahead)
     ends = tickets.filter("served").drop_nulls(["ended", "next_call"])
     ends = ends.select(
-        "ended", "next_arrived", end_date="date", pause_s=_compute_seconds_between("ended", "next_call")
+        "ended", "next_arrived", end_date="date", pause_s=compute_seconds_between("ended", "next_call")
     )
     turns = (
         calls.drop_nulls("started")
@@ -166,7 +163,7 @@ def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.Data
     if not lines:
         return waited.with_columns(left_earlier=False)
     is_bound = pl.col("line").is_in([*lines]) & ~pl.col("served") & pl.col("called").is_not_null()
-    wait_s = pl.when(is_bound).then(_compute_seconds_between("arrived", "called")).otherwise("wait_s")
+    wait_s = pl.when(is_bound).then(compute_seconds_between("arrived", "called")).otherwise("wait_s")
     return add_call_times(waited).with_columns(wait_s=wait_s, left_earlier=is_bound)
 
 
@@ -210,7 +207,7 @@ def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
 
     ``started`` and ``service_s`` are set to the start and the length of the time lost.
     """
-    until_next = _compute_seconds_between("call", "next_call")
+    until_next = compute_seconds_between("call", "next_call")
     is_followed = (pl.col("next_arrived") <= pl.col("call")) & (
         until_next <= _BREAK_FACTOR * lost_s + _BREAK_MARGIN_S
     )
@@ -231,5 +228,5 @@ def _infer_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
     before, by_end = (
         turns.search_sorted(pauses[name], "right").cast(pl.Int64) for name in ("ended", "next_call")
     )
-    length_s = pl.min_horizontal(_compute_seconds_between("ended", "next_call"), lost_s * (by_end - before))
+    length_s = pl.min_horizontal(compute_seconds_between("ended", "next_call"), lost_s * (by_end - before))
     return pauses.with_columns(started="ended", service_s=length_s)

@@ -13,7 +13,12 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S, ROUNDING_S
+from journeysim.calibration.estimation.log_times import (
+    GOLDEN_RATIO_CONJUGATE,
+    MAX_DURATION_S,
+    ROUNDING_S,
+    compute_seconds_between,
+)
 from journeysim.calibration.estimation.skills import infer_lines_by_need
 from journeysim.errors import AmbiguousInputError, InputError, Problem
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -169,14 +174,10 @@ def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
 
 def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
     """Compute waits and service times in seconds, correcting for daylight saving time changes."""
-
-    def length_s(start: str, end: str) -> pl.Expr:
-        return (pl.col(end) - pl.col(start)).dt.total_milliseconds() / 1000
-
     reached = pl.coalesce("started", "left")
     cleaning.rows = cleaning.rows.with_columns(reached=reached).with_columns(
-        wait_s=length_s("arrived", "reached"),
-        service_s=length_s("started", "ended"),
+        wait_s=compute_seconds_between("arrived", "reached"),
+        service_s=compute_seconds_between("started", "ended"),
         no_show_s=_NULL_DURATION,
     )
     rule, done = "the clocks changed between two timestamps", "corrected by one hour"

@@ -20,7 +20,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.shift_work import to_day_keys
 from journeysim.journey.yaml.document import Loc, format_loc
 from journeysim.journey.yaml.keys import get_facts
-from journeysim.language import _, abridge, gettext_noop, translate_name
+from journeysim.language import _, abridge, add_details, gettext_noop, translate_name
 from journeysim.utils.quantities import format_mean_duration, format_percent
 from journeysim.utils.units import format_time
 
@@ -97,12 +97,6 @@ def name_channel(channel: str) -> str:
     """Return a channel's label or, if it is one of the usual channels, its translation."""
     label = translate_name(channel)
     return _(_CHANNELS[label]) if label in _CHANNELS else label
-
-
-def add_details(text: str, details: Iterable[str]) -> str:
-    """Return a text followed by its details in brackets, if it has any."""
-    listed = _(", ").join(filter(None, details))
-    return _("{move} ({limits})").format(move=text, limits=listed) if listed else text
 
 
 def describe_settings(

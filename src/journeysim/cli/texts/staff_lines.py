@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from journeysim.cli.texts.phrases import (
     Line,
-    add_details,
     describe_settings,
     format_extremes,
     format_file,
@@ -22,7 +21,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import is_roster_unchanged
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift
-from journeysim.language import _, gettext_noop, translate_name, translate_plural
+from journeysim.language import _, add_details, gettext_noop, translate_name, translate_plural
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.quantities import format_mean_duration
 from journeysim.utils.units import MINUTES_PER_DAY, format_end_time, format_time

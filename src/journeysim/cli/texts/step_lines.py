@@ -11,7 +11,6 @@ from journeysim.cli.texts.map_lines import count_arrivals
 from journeysim.cli.texts.phrases import (
     Kinds,
     Line,
-    add_details,
     describe_settings,
     format_lengths,
     group_alike,
@@ -24,14 +23,11 @@ from journeysim.cli.texts.phrases import (
 )
 from journeysim.experience.parameters import WaitingRules
 from journeysim.journey.expected.enquiries import compute_steps_with_enquiries
-from journeysim.journey.expected.routes import (
-    compute_fundamental_matrix,
-    find_parallel_steps,
-)
+from journeysim.journey.expected.routes import compute_fundamental_matrix, find_parallel_steps
 from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Queue, RoutingRule, RuleCondition, Touchpoint
-from journeysim.language import _, gettext_noop, translate_name
+from journeysim.language import _, add_details, gettext_noop, translate_name
 from journeysim.utils.quantities import (
     format_count,
     format_days,

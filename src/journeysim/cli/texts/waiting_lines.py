@@ -11,7 +11,6 @@ import numpy as np
 from journeysim.cli.texts.phrases import (
     Kinds,
     Line,
-    add_details,
     describe_settings,
     format_extremes,
     format_lengths,
@@ -29,7 +28,7 @@ from journeysim.journey.schema.forms.sketch import ENDLESS_PATIENCE_DAYS
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.queue_rules import LastTicket
 from journeysim.journey.schema.touchpoints import LEAVE, Balk, Queue
-from journeysim.language import _, gettext_noop, translate_name
+from journeysim.language import _, add_details, gettext_noop, translate_name
 from journeysim.utils.quantities import format_duration, format_mean_duration
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
 

@@ -11,9 +11,9 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.document import get_nested
 from journeysim.language import (
     _,
+    format_list,
     gettext_noop,
     join_messages,
-    join_with_commas,
     lazy_format,
     translate_lazy,
     translate_name,
@@ -73,7 +73,7 @@ def describe_defaults(defaults: Mapping[str, Sequence[str]]) -> str:
         names = (
             _(_DURATION_NAMES[n]) if kind == "exponential" else translate_name(n) for n in defaults[kind]
         )
-        return _(DEFAULT_TEXTS[kind]).format(names=translate_lazy(join_with_commas(names)))
+        return _(DEFAULT_TEXTS[kind]).format(names=format_list(names))
 
     return translate_lazy(join_messages(map(describe, defaults)))
 

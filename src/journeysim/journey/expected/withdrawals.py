@@ -46,7 +46,7 @@ def _compute_retained_share(rule: RoutingRule, segment: str, need: str, country:
 
 def get_delay(rule: RoutingRule) -> Distribution:
     """Return the ``after`` of a rule as a distribution, even if it is written as a plain duration."""
-    after = rule.after
+    after = rule.after or 0.0
     return after if isinstance(after, Distribution) else Distribution.model_construct(constant=after)
 
 

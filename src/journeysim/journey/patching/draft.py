@@ -9,14 +9,8 @@ from typing import Any
 from pydantic import BaseModel
 
 from journeysim.errors import preview_value
-from journeysim.journey.calendar.days import (
-    find_overriding_keys,
-)
-from journeysim.journey.patching.arithmetic import (
-    add_to_value,
-    apply_adjustment,
-    get_default,
-)
+from journeysim.journey.calendar.days import find_overriding_keys
+from journeysim.journey.patching.arithmetic import add_to_value, apply_adjustment, get_default
 from journeysim.journey.patching.paths import (
     PathError,
     can_differ_by_day,
@@ -32,43 +26,28 @@ from journeysim.journey.patching.staff_counts import (
     merge_staff_deltas,
     parse_extra_staff,
 )
-from journeysim.journey.schema.field_types import (
-    get_entry_type,
-)
-from journeysim.journey.schema.forms.other_forms import (
-    is_time_range,
-)
+from journeysim.journey.schema.field_types import get_entry_type
+from journeysim.journey.schema.forms.other_forms import is_time_range
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import (
-    REMOVE,
-    Patch,
-    join_path,
-    split_path,
-)
-from journeysim.journey.schema.signs import (
-    Adjustment,
-    parse_staff_delta,
-)
+from journeysim.journey.schema.patches import REMOVE, Patch, join_path, split_path
+from journeysim.journey.schema.signs import Adjustment, parse_staff_delta
 from journeysim.journey.yaml.document import (
     Document,
     Loc,
     NodePosition,
     format_loc,
     get_nested,
+    rewrite_values,
 )
 from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.journey.yaml.keys import get_model_fields
-from journeysim.journey.yaml.scalars import (
-    is_time_like,
-)
+from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import lazy_format
 
 
 def _copy_apart(data: Any) -> Any:
     """Return a deep copy in which no two keys share a value, as segments do that inherit one patience."""
-    if isinstance(data, dict):
-        return {key: _copy_apart(value) for key, value in data.items()}
-    return [*map(_copy_apart, data)] if isinstance(data, list) else data
+    return rewrite_values(data, lambda _path, value: value)
 
 
 class Draft:

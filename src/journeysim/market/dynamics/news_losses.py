@@ -13,6 +13,7 @@ import numpy as np
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.moves import BankMoves, ChurnChoiceModel
+from journeysim.market.money import divide_or_zero
 from journeysim.market.retention.churn import ALL_REASONS, FIRST_VOLUNTARY
 from journeysim.utils.units import FloatArray, IntArray
 
@@ -34,8 +35,10 @@ class NewsLosses:
         total = risk.sum(axis=0)
         # Good news can raise the risk too, because satisfied customers are more attracted by a better rival.
         is_upset = shocked.state.satisfaction[is_ours] < calm.state.satisfaction[is_ours]
-        by_person[is_ours] = share = _divide(np.maximum(total - calm_risk.sum(axis=0), 0.0) * is_upset, total)
-        by_reason = _divide((risk * share).sum(axis=1), risk.sum(axis=1))
+        by_person[is_ours] = share = divide_or_zero(
+            np.maximum(total - calm_risk.sum(axis=0), 0.0) * is_upset, total
+        )
+        by_reason = divide_or_zero((risk * share).sum(axis=1), risk.sum(axis=1))
         return cls(by_person, np.concatenate([np.zeros(FIRST_VOLUNTARY), by_reason]))
 
     def sample_reasons(self, moves: BankMoves, month: int, streams: RandomStreams) -> IntArray:
@@ -44,7 +47,3 @@ class NewsLosses:
         return np.where(
             moves.is_voluntary & (u < self.by_person[moves.person]), len(ALL_REASONS), moves.reason
         )
-
-
-def _divide(part: FloatArray, total: FloatArray) -> FloatArray:
-    return np.asarray(np.divide(part, total, out=np.zeros(total.size), where=total > 0))

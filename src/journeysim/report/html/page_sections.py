@@ -65,11 +65,6 @@ def describe_omitted_options(run: Run, shown: Sequence[OptionResult]) -> str:
     ).format(baseline=run.scenario.baseline, n=len(shown) - 1, others=len(run.options) - 1)
 
 
-def add_unit(title: str, unit: str) -> str:
-    """Append a unit in brackets to a title, unless the unit is empty."""
-    return _("{title} ({unit})").format(title=title, unit=unit) if unit else title
-
-
 _HYPHEN_BEFORE_NUMBER = re.compile(r"(?<![\w.-])-(?=\d)")
 
 

@@ -7,7 +7,6 @@ chunk that is damaged, or that another version has added, is therefore never reu
 from __future__ import annotations
 
 import contextlib
-import json
 import weakref
 import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -21,7 +20,7 @@ from journeysim.errors import JourneySimError
 from journeysim.running.caches import MEMORY, get_limit_bytes
 from journeysim.running.reuse.option_keys import RunKeys
 from journeysim.running.storage.store import Chunk, RunFolder
-from journeysim.utils.files import write_json
+from journeysim.utils.files import read_json_object, write_json
 from journeysim.utils.polars_files import read_parquet
 
 OFFER_FILE = "reuse.json"
@@ -88,7 +87,7 @@ def _open_saved_results(folder: RunFolder) -> EarlierResults:
 def _read_offer(folder: RunFolder) -> tuple[RunKeys, dict[str, int]]:
     """Return the keys of a run's options and the checksums of its files, or nothing if they are unknown."""
     with contextlib.suppress(*UNUSABLE):
-        offer = json.loads((folder.path / OFFER_FILE).read_bytes())
+        offer = read_json_object(folder.path / OFFER_FILE)
         return RunKeys(dict(offer["options"]), dict(offer["day_sets"])), dict(offer["checksums"])
     return RunKeys({}, {}), {}
 

@@ -18,7 +18,7 @@ from typing import NamedTuple
 import polars as pl
 
 from journeysim.branch.metrics import Metric
-from journeysim.language import _, join_with_commas, translate_lazy, translate_name, translate_plural
+from journeysim.language import _, format_list, translate_name, translate_plural
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.projection.option_costs import BEFORE_COSTS, reapply_option_costs
 from journeysim.market.settings import MarketOption
@@ -34,13 +34,7 @@ from journeysim.running.parallel.processes import is_on_cluster
 from journeysim.running.reuse.earlier_results import UNUSABLE, iter_earlier_results
 from journeysim.running.reuse.option_keys import compute_run_keys
 from journeysim.running.storage.store import Chunk
-from journeysim.running.tasks import (
-    ChunkResult,
-    EarlierWork,
-    MarketTask,
-    SerialisedTasks,
-    deserialise_task,
-)
+from journeysim.running.tasks import ChunkResult, EarlierWork, MarketTask, SerialisedTasks, deserialise_task
 from journeysim.scenario.scenario import Scenario
 
 _MAX_ARCHIVE_BYTES = 10**8
@@ -83,7 +77,7 @@ class Reuse:
         if names[_MAX_NAMED_OPTIONS:]:
             names = [_("{n} options").format(n=len(names))]
         what = translate_plural("{n} simulation of {options}", "{n} simulations of {options}", count)
-        what = what.format(n=count, options=translate_lazy(join_with_commas(names)))
+        what = what.format(n=count, options=format_list(names))
         what = _("{what}, and the warm-up").format(what=what) if self.has_baseline else what
         return _("reused from earlier runs: {what} ({switch} switches this off)").format(
             what=what, switch=switch

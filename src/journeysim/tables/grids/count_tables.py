@@ -130,7 +130,7 @@ class CountGrid:
 
         Gaps are filled with the weekday's mean.
         """
-        same_weekday = self._by_weekday.get(day.weekday(), [])
+        same_weekday = self.by_weekday.get(day.weekday(), [])
         own = self.counts.get(day, {})
         rates = []
         for minute in self._minutes if same_weekday else ():
@@ -146,7 +146,7 @@ class CountGrid:
         return sorted({minute for counts in self.counts.values() for minute in counts})
 
     @cached_property
-    def _by_weekday(self) -> dict[int, list[Mapping[int, float]]]:
+    def by_weekday(self) -> dict[int, list[Mapping[int, float]]]:
         """The daily tables of customer arrivals, grouped by weekday."""
         by_weekday: dict[int, list[Mapping[int, float]]] = {}
         for day, counts in self.counts.items():

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from journeysim.answer.decision.records import Finding
-from journeysim.market.customers.state import OURS
 from journeysim.scenario.scenario import Option
 
 
 def list_branch_names(option: Option) -> list[str]:
     """Return the names of our branches. An only branch has an empty name."""
-    branches = option.market.banks[OURS].branches if option.market else ()
+    branches = option.our_branches
     return [branch.name for branch in branches] if branches[1:] else [""]
 
 

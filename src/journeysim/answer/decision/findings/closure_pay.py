@@ -10,7 +10,6 @@ from journeysim.answer.decision.records import Finding
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.journey.schema.model import Journey
-from journeysim.market.customers.state import OURS
 from journeysim.market.settings import MONTHS_PER_YEAR, MarketBranch, add_months
 from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
@@ -89,11 +88,7 @@ def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
 
     A run without a customer market has a single branch.
     """
-    return (
-        (MarketBranch("", 0, option.journey),)
-        if option.market is None
-        else option.market.banks[OURS].branches
-    )
+    return (MarketBranch("", 0, option.journey),) if option.market is None else option.our_branches
 
 
 @cache_by_identity(maxsize=64)

@@ -14,7 +14,6 @@ from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
-from journeysim.scenario.scenario import Option
 
 _MAX_GREETING_MIN = 3.0
 """Assumption: a step that takes longer on average is no mere greeting."""
@@ -32,17 +31,13 @@ def find_overrated_steps(card: Scorecard) -> Iterator[Finding]:
         split.name: routes
         for option in card.others
         for whole, split in permutations(card.get_definition_pair(option))
-        for maps in zip(_list_our_maps(whole), _list_our_maps(split), strict=False)
+        for maps in zip(whole.branch_maps, split.branch_maps, strict=False)
         if (routes := _find_split_delay(*maps))
     }
     if splits:
         yield Finding.of(
             "acceptable_wait_repeated", options=tuple(splits), routes=next(iter(splits.values()))
         )
-
-
-def _list_our_maps(option: Option) -> list[Journey]:
-    return [each.journey for each in option.market.banks[0].branches] if option.market else [option.journey]
 
 
 def _compute_mean_min(journey: Journey, duration: Distribution | float | None) -> float:
@@ -68,7 +63,7 @@ def _list_changed_steps(card: Scorecard, option: OptionResult) -> list[str]:
         least = _MIN_USE * max(visits.values(), default=0.0)
         found += [
             name
-            for journey in _list_our_maps(card.definitions[result.name])
+            for journey in card.definitions[result.name].branch_maps
             for name, point in journey.touchpoints.items()
             if visits.get(name, 0.0) > least and not elsewhere.get(name) and _may_be_greeting(journey, point)
         ]

@@ -20,12 +20,7 @@ from pydantic.fields import FieldInfo
 from journeysim.errors import MAX_LISTED_NAMES, find_misspelt_name, format_inline_value
 from journeysim.journey.calendar.days import parse_span
 from journeysim.journey.schema.bounds import get_annotated_type
-from journeysim.journey.schema.field_types import (
-    find_model,
-    find_type,
-    get_entry_type,
-    get_type_fields,
-)
+from journeysim.journey.schema.field_types import find_model, find_type, get_entry_type, get_type_fields
 from journeysim.journey.schema.hints.branch_hints import suggest_branch_change
 from journeysim.journey.schema.hints.key_hints import (
     KEY_ADVICE,
@@ -36,7 +31,15 @@ from journeysim.journey.schema.hints.key_hints import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS, iter_names
-from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, get_nested, with_nested
+from journeysim.journey.yaml.document import (
+    Document,
+    Loc,
+    format_loc,
+    get_entries,
+    get_nested,
+    rewrite_values,
+    with_nested,
+)
 from journeysim.journey.yaml.keys import get_model_fields, iter_inner_models, list_paths
 from journeysim.journey.yaml.scalars import as_calendar_days, normalise_duration
 from journeysim.language import join_messages, join_with_commas, lazy_format
@@ -454,15 +457,15 @@ def build_working_days_hint(document: Document, step: str, days: Any) -> str:
     return build_delay_hint(document, step, days)
 
 
-def _convert_working_days(value: Any, factor: float, unit: str) -> Any:
+def _convert_working_days(data: Any, factor: float, unit: str) -> Any:
     """Return a duration of any form with its working days in another unit."""
-    if isinstance(value, dict):
-        return {key: _convert_working_days(each, factor, unit) for key, each in value.items()}
-    if isinstance(value, list):
-        return [_convert_working_days(each, factor, unit) for each in value]
-    if days := as_calendar_days(value):
-        return re.sub(r"\d*\.?\d+", lambda n: f"{float(n[0]) * factor:g}", days).replace("days", unit)
-    return value
+
+    def convert(_path: str, value: Any) -> Any:
+        if days := as_calendar_days(value):
+            return re.sub(r"\d*\.?\d+", lambda n: f"{float(n[0]) * factor:g}", days).replace("days", unit)
+        return value
+
+    return rewrite_values(data, convert)
 
 
 def _is_led_to(document: Document, step: str) -> bool:

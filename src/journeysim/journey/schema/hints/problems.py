@@ -25,12 +25,7 @@ from journeysim.errors import (
 from journeysim.examples import find_shipped_file
 from journeysim.journey.schema.bounds import with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
-from journeysim.journey.schema.field_types import (
-    find_model,
-    find_type,
-    get_type_fields,
-    strip_union_tags,
-)
+from journeysim.journey.schema.field_types import find_model, find_type, get_type_fields, strip_union_tags
 from journeysim.journey.schema.hints.key_hints import EXIT_WORDS, find_intended_key
 from journeysim.journey.schema.hints.mends import (
     UnknownKey,
@@ -333,7 +328,9 @@ def _convert_error_detail(
     loc = strip_union_tags(detail["loc"])
     kind, context, value = detail["type"], detail.get("ctx", {}), detail["input"]
     if loc and loc[-1] == "[key]" and get_nested(document.data, loc) is None:
-        return make_error(document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True)
+        return make_error(
+            document, loc[:-1], describe_requirement(detail), hint=context.get("hint", ""), key=True
+        )
     if kind == "extra_forbidden":
         hint = UnknownKey(document, model, loc).find_mend().hint
         return make_error(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
@@ -384,7 +381,7 @@ def _build_value_hint(detail: Any, document: Document, model: type[BaseModel], l
     hint = (
         build_example_hint(model, detail["loc"])
         if loc and kind in ("model_type", "dict_type")
-        else _get_hint(context)
+        else context.get("hint", "")
     )
     if kind == "model_type" and loc == ("arrivals",) and document.implied:
         hint = lazy_format("for example {}", SHORT_EXAMPLES["arrivals"])
@@ -451,11 +448,6 @@ def build_list_hint(document: Document, model: type[BaseModel], loc: Loc) -> str
 def find_name_key(item: Any) -> str | None:
     """Return the key under which an item of a list gives its name, if it does."""
     return next((key for key in ("id", "name", "名称") if isinstance(get_nested(item, (key,)), str)), None)
-
-
-def _get_hint(context: dict[str, Any]) -> str:
-    hint: str = context.get("hint", "")
-    return hint
 
 
 _REQUIREMENT_MESSAGES = {

@@ -48,8 +48,7 @@ class CaseSample:
 
 def find_largest_branch(scenario: Scenario) -> int:
     """Return the index of our bank's open branch with the most customers in the baseline."""
-    market = scenario.baseline_option.market
-    branches = () if market is None else market.banks[0].branches
+    branches = scenario.baseline_option.our_branches
     sizes = [branch.customers if branch.journey.arrivals.volume_factor else -1 for branch in branches]
     return sizes.index(max(sizes)) if sizes else 0
 
