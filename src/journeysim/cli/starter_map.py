@@ -55,7 +55,7 @@ from journeysim.tables.sketches.headings import ROLES
 from journeysim.tables.sketches.model import Sketch
 from journeysim.tables.spreadsheets import Sheet, read_sheets
 from journeysim.utils.files import make_folder, to_yaml, write_atomically
-from journeysim.utils.units import format_end_time, format_time
+from journeysim.utils.units import NOON_MIN, format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
 # Your branch. Every number here is a guess, so correct any that do not match your branch.
@@ -149,7 +149,6 @@ COUNTER_SHARE, COUNTER_MIN, ADVICE_MIN = 0.9, 4, 20
 """The share of customers who use the counter, and the mean minutes of counter service and advice."""
 _BREAK_THRESHOLD_MIN, _MAX_SHIFT_MIN = 360, 720
 """The shift length above which there is a break, and the maximum shift length, in minutes."""
-_NOON_MIN = 720
 DEFAULT_ANNUAL_MARGIN: dict[Language, int] = {"en": 300, "zh": 900}
 """The annual margin per retail customer, in EUR for English and in CNY for Chinese (an assumption)."""
 _UNASKED = ("*.patience", "needs.*.share", "staff.*.count", "*.cost_per_hour", "*.service_time")
@@ -313,7 +312,7 @@ def _find_midday_span(span: Span) -> Span:
     If the branch is not open at noon, the period is in the middle of the opening hours.
     """
     start, end = span
-    begin = min(_NOON_MIN, end - 120) if start < _NOON_MIN <= end else (start + end) // 120 * 60 - 60
+    begin = min(NOON_MIN, end - 120) if start < NOON_MIN <= end else (start + end) // 120 * 60 - 60
     return max(start, begin), min(end, max(start, begin) + 120)
 
 
@@ -326,7 +325,7 @@ def format_extra_shift_time(branch: StarterBranch) -> str:
 
 
 def _is_lunch(span: Span) -> bool:
-    return span[0] <= _NOON_MIN <= span[1]
+    return span[0] <= NOON_MIN <= span[1]
 
 
 def _split_into_shifts(span: Span) -> dict[str, Span]:

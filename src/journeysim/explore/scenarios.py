@@ -31,10 +31,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.changes.shared_changes import (
-    list_shared_changes,
-    write_shared_changes,
-)
+from journeysim.scenario.changes.shared_changes import list_shared_changes, write_shared_changes
 from journeysim.scenario.changes.typed_changes import is_relative
 from journeysim.scenario.custom_code import refuse_processes
 from journeysim.scenario.file_format import OptionFile, ScenarioFile

@@ -80,6 +80,10 @@ def describe_endings(source: object, *metrics: str | MetricKey) -> str:
     return "".join(explain_endings(source.scenario, keys)) if isinstance(source, Run) else ""
 
 
+NO_MARKET = "the scenario has no market"
+"""The usual reason why a metric of a market is missing."""
+
+
 def explain_missing(metric: str, table: pl.DataFrame, otherwise: str = "") -> str:
     """Explain why a metric is missing from a table, suggesting a similar name if there is one."""
     known: Iterable[str] = table.filter(scope="all", month=0)["metric"].unique(maintain_order=True)

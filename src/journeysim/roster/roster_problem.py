@@ -58,7 +58,7 @@ from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.results import PlottedResult
-from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, ONE_DAY, ONE_WEEK, WEEKDAYS, IntArray
 
 ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
 """The shift of each named employee, keyed by (day type, name)."""
@@ -178,7 +178,6 @@ class RosterProblem:
         return duty
 
 
-_DAY, _WEEK = timedelta(days=1), timedelta(weeks=1)
 _ROTATION_WEEKS = 8
 """The number of past weeks considered when rotating Saturdays and late shifts."""
 
@@ -261,7 +260,7 @@ def list_workers(
     """Return the named employees of the given groups, with their availability on the planned dates."""
     planned = {day: kind for kind in kinds for day in kind.dates}
     first = find_week_start(planned)
-    dates = {*find_rostered_dates(journey, first - _ROTATION_WEEKS * _WEEK, max(planned) + 2 * _DAY)}
+    dates = {*find_rostered_dates(journey, first - _ROTATION_WEEKS * ONE_WEEK, max(planned) + 2 * ONE_DAY)}
     existing_work = collect_work_by_name(
         journey, sorted(dates | {*_list_week_dates(first)} if rules.absence else dates)
     )
@@ -342,9 +341,9 @@ class _WorkerBuilder:
         """Return the hours in which an employee can work on a date, allowing for rest between days."""
         begin, end = self.journey.people[name].window_on(self.journey.calendar, day)
         rest = int(self.journey.working_time_rules.rest)
-        if night := other_days.get(day - _DAY):
+        if night := other_days.get(day - ONE_DAY):
             begin = max(begin, night.spans[-1][1] + rest - MINUTES_PER_DAY)
-        if morning := other_days.get(day + _DAY):
+        if morning := other_days.get(day + ONE_DAY):
             end = min(end, morning.spans[0][0] - rest + MINUTES_PER_DAY)
         return begin, end
 
@@ -368,7 +367,7 @@ class _WorkerBuilder:
 
 
 def _list_week_dates(first: date) -> list[date]:
-    return [first + timedelta(days=number) for number in range(_WEEK.days)]
+    return [first + timedelta(days=number) for number in range(ONE_WEEK.days)]
 
 
 def read_current_roster(journey: Journey, dates: Iterable[date]) -> RosterPlan:

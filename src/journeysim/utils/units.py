@@ -6,7 +6,7 @@ not matter. This is why results are identical across engines, chunk sizes and ma
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,12 +20,19 @@ NEVER = 1 << 62
 """A tick that no simulation reaches, used as the patience of a customer who never abandons the queue."""
 
 MINUTES_PER_DAY = 24 * 60
+NOON_MIN = MINUTES_PER_DAY // 2
 HALF_HOUR_MIN = 30
+DAYS_PER_WEEK = 7
+ONE_DAY = timedelta(days=1)
+ONE_WEEK = timedelta(weeks=1)
 WEEKDAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 REFERENCE_MONDAY = date(2027, 1, 4)
 """The Monday of the reference week, whose dates represent the weekdays when no actual date is given."""
 MAX_DURATION_TICKS = 3660 * MINUTES_PER_DAY * TICKS_PER_MINUTE
 """The longest duration allowed in a map (10 years) in ticks, so that sums of durations fit in 64 bits."""
+
+GOLDEN_FRACTION = (5**0.5 - 1) / 2
+"""The fractional parts of this number's multiples are spread evenly and irregularly over 0 to 1."""
 
 
 def to_ticks(minutes: float) -> int:

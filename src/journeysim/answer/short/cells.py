@@ -8,11 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT
-from journeysim.answer.estimates.comparison import (
-    BY_WORD_OF_MOUTH,
-    CLOSED_IN_TIME,
-    SUCCESSES_IN_TIME,
-)
+from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CLOSED_IN_TIME, SUCCESSES_IN_TIME
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import LAST_VISIT, MIN_WHOLE_AMOUNT, Row, read_row
 from journeysim.answer.metric_columns import format_part_name, format_scoped_name

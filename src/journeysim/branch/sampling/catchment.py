@@ -29,7 +29,7 @@ from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import StructArray
 from journeysim.journey.schema.demand import RecordedArrivals
 from journeysim.journey.schema.model import Journey
-from journeysim.utils.units import BoolArray, FloatArray, IntArray
+from journeysim.utils.units import DAYS_PER_WEEK, BoolArray, FloatArray, IntArray
 
 
 class DrawCache:
@@ -161,7 +161,7 @@ def assign_log_day(
     """
     if log is None or not (matching_days := log.dates_like(day.date)):
         return day
-    week = np.array([day.number + _DAYS_PER_WEEK - day.date.weekday()])
+    week = np.array([day.number + DAYS_PER_WEEK - day.date.weekday()])
     u = float(streams.uniforms("arrivals/recorded week", DrawId.of(week, 0, np.zeros_like(week)))[0])
     place, remainder = divmod(u * len(matching_days), 1)
     chosen = matching_days[int(place)]
@@ -172,7 +172,6 @@ def assign_log_day(
     return day._replace(log_day=open_days[int(remainder * len(open_days))]) if open_days else day
 
 
-_DAYS_PER_WEEK = 7
 _MAX_BOOKING_ATTEMPTS = 200
 """Number of random people to whom a booking is offered. If none is a customer, the slot stays empty."""
 

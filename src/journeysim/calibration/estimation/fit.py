@@ -25,7 +25,6 @@ from journeysim.calibration.estimation.likelihoods import (
     fit_durations,
 )
 from journeysim.calibration.estimation.limitations import find_limitations
-from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE
 from journeysim.calibration.estimation.no_shows import bound_no_show_waits
 from journeysim.calibration.estimation.presence import Presence, Rule, infer_presence
 from journeysim.calibration.estimation.queue_rules import QueueRules
@@ -61,6 +60,7 @@ from journeysim.calibration.estimation.skills import (
 from journeysim.errors import InputError
 from journeysim.journey.schema.limitations import Limitation
 from journeysim.language import join_messages, lazy_format
+from journeysim.utils.units import GOLDEN_FRACTION
 
 DEFAULT_SEGMENT = "customer"
 """Segment name used when a log has no segments."""
@@ -277,7 +277,7 @@ def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
         shares = (same_need if same_need.len() else known).value_counts().sort("segment")
         edges = np.cumsum(shares["count"].to_numpy()) / shares["count"].sum()
         place = np.flatnonzero(of_need & missing)
-        quantiles = np.arange(place.size) * GOLDEN_RATIO_CONJUGATE % 1
+        quantiles = np.arange(place.size) * GOLDEN_FRACTION % 1
         segment[place] = shares["segment"].to_numpy()[np.searchsorted(edges, quantiles, side="right")]
     return tickets.with_columns(segment=pl.Series(segment, dtype=pl.String))
 

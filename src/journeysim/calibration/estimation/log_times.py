@@ -10,8 +10,6 @@ ROUNDING_S = 5
 """Seconds by which events can be out of order because clocks round or disagree."""
 MAX_DURATION_S = 4 * 3600
 """The longest plausible wait or service. A longer service is assumed never to have been closed."""
-GOLDEN_RATIO_CONJUGATE = (5**0.5 - 1) / 2
-"""Multiplier for a low-discrepancy sequence: the fractional parts of its multiples cover 0 to 1 evenly."""
 
 _RESOLUTIONS_S = (900, 300, 60, 30, 10)
 _MIN_TIMES = 3

@@ -11,8 +11,8 @@ import polars as pl
 from scipy import special
 
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME
-from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE
 from journeysim.tables.logs.cleaning import LogCleaner
+from journeysim.utils.units import GOLDEN_FRACTION
 
 STEP_MOMENT = pl.coalesce("start", "end", "left", "queued")
 """The time of a step in a table from `read_step_log`."""
@@ -87,7 +87,7 @@ def find_earlier_cases(steps: pl.DataFrame) -> list[str]:
         early_share = (usual_early + early.len()) / (usual_days.size + here.height)
         is_cut |= _is_concentrated(early.len(), here.height, early_share)
         really_new = (here.height - early.len()) * usual_early / (usual_days.size - usual_early)
-        evenly_spread = np.arange(1, early.len() + 1) * GOLDEN_RATIO_CONJUGATE % 1
+        evenly_spread = np.arange(1, early.len() + 1) * GOLDEN_FRACTION % 1
         earlier += early.filter(evenly_spread >= really_new / early.len()).to_list()
     return earlier if is_cut else []
 

@@ -16,7 +16,7 @@ from journeysim.branch.sampling.arrivals import is_booked_visit
 from journeysim.branch.visits_table import IS_VISIT_STEP
 from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
-from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S
+from journeysim.calibration.estimation.log_times import MAX_DURATION_S
 from journeysim.calibration.logs.censoring import STEP_MOMENT, censor_open_cases, find_earlier_cases
 from journeysim.calibration.logs.overnight_work import measure_overnight_work
 from journeysim.calibration.logs.records import (
@@ -52,6 +52,7 @@ from journeysim.tables.rows import DataFile
 from journeysim.tables.spreadsheets import RawTable, read_parquet_columns
 from journeysim.tables.timestamps import NEARLY_ALL_SHARE, parse_times
 from journeysim.utils.polars_files import read_csv, read_parquet
+from journeysim.utils.units import GOLDEN_FRACTION
 
 _TIME_COLUMNS = ("queued", "start", "end", "left")
 _TICKET_TO_STEP_COLUMNS = {
@@ -246,9 +247,7 @@ def _clean_steps(cleaning: LogCleaner) -> None:
 def _make_steps_instant(cleaning: LogCleaner, key: str) -> None:
     """Let each step start and end at its only timestamp, which is in the column ``key``."""
     at = pl.col(key)
-    time_of_day = pl.duration(
-        minutes=9 * 60 + 8 * 60 * (pl.col("case").rank("dense") * GOLDEN_RATIO_CONJUGATE % 1)
-    )
+    time_of_day = pl.duration(minutes=9 * 60 + 8 * 60 * (pl.col("case").rank("dense") * GOLDEN_FRACTION % 1))
     cleaning.fix_rows(
         "a date without a time of day",
         at.is_not_null() & (at == at.dt.truncate("1d")).all(),

@@ -13,12 +13,7 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.calibration.estimation.log_times import (
-    GOLDEN_RATIO_CONJUGATE,
-    MAX_DURATION_S,
-    ROUNDING_S,
-    compute_seconds_between,
-)
+from journeysim.calibration.estimation.log_times import MAX_DURATION_S, ROUNDING_S, compute_seconds_between
 from journeysim.calibration.estimation.skills import infer_lines_by_need
 from journeysim.errors import AmbiguousInputError, InputError, Problem
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -26,6 +21,7 @@ from journeysim.tables.logs.cell_roles import CALLED_AGAIN, NEVER_CALLED, NO_SHO
 from journeysim.tables.logs.cleaning import CleanRows, LogCleaner, QualityFinding
 from journeysim.tables.logs.column_inference import infer_column_mapping
 from journeysim.tables.logs.ticket_log import TIME_COLUMNS
+from journeysim.utils.units import GOLDEN_FRACTION
 
 MAX_OVERLAP_SHARE = 0.2
 """Share of overlapping services above which a server is assumed to serve several customers at once."""
@@ -227,7 +223,7 @@ def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
     The waits are in seconds, and null if there was no wait. They are spread uniformly between 0 and the turn.
     If typical patience is longer than that, every moment is about equally likely.
     """
-    evenly = (pl.int_range(pl.len()) + 1) * GOLDEN_RATIO_CONJUGATE % 1
+    evenly = (pl.int_range(pl.len()) + 1) * GOLDEN_FRACTION % 1
     return pl.when(turn_s > slack_s).then((turn_s * evenly).round())
 
 

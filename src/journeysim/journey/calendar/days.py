@@ -15,14 +15,7 @@ from functools import cached_property, lru_cache
 from itertools import chain, pairwise, product
 from typing import Annotated, Any, Literal, TypeVar
 
-from pydantic import (
-    BeforeValidator,
-    ConfigDict,
-    Field,
-    SerializeAsAny,
-    Strict,
-    WithJsonSchema,
-)
+from pydantic import BeforeValidator, ConfigDict, Field, SerializeAsAny, Strict, WithJsonSchema
 
 from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.public_holidays import is_public_holiday, is_working_day, is_working_weekend
@@ -37,10 +30,18 @@ from journeysim.journey.yaml.scalars import (
     parse_time,
     union_tag,
 )
-from journeysim.journey.yaml.typed_text import EARLY_HOUR, NOON_MIN, has_doubtful_time
+from journeysim.journey.yaml.typed_text import EARLY_HOUR, has_doubtful_time
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
-from journeysim.utils.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
+from journeysim.utils.units import (
+    MINUTES_PER_DAY,
+    NOON_MIN,
+    ONE_DAY,
+    REFERENCE_MONDAY,
+    WEEKDAYS,
+    format_end_time,
+    format_time,
+)
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 """Pattern for a day key: any text except a time of day, because a map can define its own day names."""
@@ -84,8 +85,7 @@ DayKeys = Annotated[
 
 AtClose = Literal["serve", "leave"]
 
-_DAY = timedelta(days=1)
-REFERENCE_WEEK = tuple(REFERENCE_MONDAY + number * _DAY for number in range(7))
+REFERENCE_WEEK = tuple(REFERENCE_MONDAY + number * ONE_DAY for number in range(7))
 """The 7 dates that represent Monday to Sunday when no actual date is given."""
 _MAX_SEARCH_DAYS = 62
 """Maximum number of days that ``or before``, ``after`` and similar terms search for a banking day."""
@@ -198,7 +198,7 @@ class Calendar:
         years = [int(year) for term in expanded for year in re.findall(r"(\d{4})-\d\d-\d\d", term)] or [2027]
         first = date(min(years), 1, 1)
         last = date(min(max(years), min(years) + 3), 12, 31)
-        return [first + _DAY * number for number in range((last - first).days + 1)]
+        return [first + ONE_DAY * number for number in range((last - first).days + 1)]
 
     def follows_country(self, keys: Iterable[str]) -> bool:
         """Return whether some day selectors refer to the country's holidays or working weekends."""
@@ -246,7 +246,7 @@ class Calendar:
         """
         if not self.is_bank_day(day) or self.holds(term, day):
             return False
-        back = -_DAY if side == "after" else _DAY
+        back = -ONE_DAY if side == "after" else ONE_DAY
         for _ in range(_MAX_SEARCH_DAYS):
             day += back
             is_bank_day = self.is_bank_day(day)
@@ -410,7 +410,7 @@ class _DayKeyScope:
         own_predicates, other_predicates = (
             [_compile_date_predicate(term) for term in named._terms] for named in (self, other)
         )
-        days = [REFERENCE_MONDAY + number * _DAY for number in range(366)]
+        days = [REFERENCE_MONDAY + number * ONE_DAY for number in range(366)]
         return any(
             first is None or second is None or any(first(day) and second(day) for day in days)
             for first in own_predicates
@@ -427,7 +427,7 @@ def _compile_date_predicate(term: str) -> Callable[[date], bool] | None:
     if term == "every day":
         return lambda _: True
     if term == "last day":
-        return lambda day: (day + _DAY).month != day.month
+        return lambda day: (day + ONE_DAY).month != day.month
     if match := re.fullmatch(f"{_WEEKDAY}(?:-{_WEEKDAY})?", term):
         first, last = WEEKDAYS.index(match[1]), WEEKDAYS.index(match[2] or match[1])
         return lambda day: (day.weekday() - first) % 7 <= (last - first) % 7
@@ -446,7 +446,7 @@ def _compile_date_predicate(term: str) -> Callable[[date], bool] | None:
         return lambda day: day.day == number
     if match := re.fullmatch(f"last {_WEEKDAY}", term):
         last_weekday = match[1]
-        return lambda day: WEEKDAYS[day.weekday()] == last_weekday and (day + 7 * _DAY).month != day.month
+        return lambda day: WEEKDAYS[day.weekday()] == last_weekday and (day + 7 * ONE_DAY).month != day.month
     return None
 
 

@@ -18,12 +18,11 @@ from typing import TYPE_CHECKING
 from zoneinfo import TZPATH
 
 from journeysim.language import get_language
-from journeysim.utils.units import REFERENCE_MONDAY
+from journeysim.utils.units import ONE_DAY, REFERENCE_MONDAY
 
 if TYPE_CHECKING:
     from holidays import HolidayBase
 
-_DAY = timedelta(days=1)
 _BANK_CATEGORIES = {"CA": "government", "HK": "optional"}
 """Countries whose bank holidays the ``holidays`` package files under another category than ``bank``: Canada's
 federal holidays and Hong Kong's general holidays.
@@ -93,7 +92,7 @@ def _is_holiday(code: str, day: date) -> bool:
         return True
     if _follows_federal_reserve(code):
         # A holiday on a Sunday is observed on Monday; one on a Saturday is not moved.
-        return day.weekday() == MONDAY and day - _DAY in _load_holidays(code, "en")
+        return day.weekday() == MONDAY and day - ONE_DAY in _load_holidays(code, "en")
     category = _get_bank_category(code)
     name = _load_holidays(code, "en", category).get(day) if has_bank_holiday_data(code) else None
     return name is not None and not _PART_OF_DAY.search(name)
@@ -108,7 +107,9 @@ def get_holiday_name(code: str, day: date) -> str:
         return ""
     language = get_language()
     if _follows_federal_reserve(code):
-        return str(_load_holidays(code, language).get(day) or _load_holidays(code, language).get(day - _DAY))
+        return str(
+            _load_holidays(code, language).get(day) or _load_holidays(code, language).get(day - ONE_DAY)
+        )
     bank_holidays = _load_holidays(code, language, _get_bank_category(code))
     return str(_load_holidays(code, language).get(day) or bank_holidays.get(day))
 
@@ -155,8 +156,8 @@ def is_public_holiday(code: str, day: date) -> bool:
     if not is_weekend(code, day) or is_working_weekend(code, day) or not calendar.weekend_workdays:
         return False
     if code in CHINA:
-        return any(_adjoins_holiday(code, day, step) for step in (-_DAY, _DAY))
-    return all(_skip_weekend(code, day, step) in calendar for step in (-_DAY, _DAY))
+        return any(_adjoins_holiday(code, day, step) for step in (-ONE_DAY, ONE_DAY))
+    return all(_skip_weekend(code, day, step) in calendar for step in (-ONE_DAY, ONE_DAY))
 
 
 def _adjoins_holiday(code: str, day: date, step: timedelta) -> bool:
@@ -193,7 +194,7 @@ def compute_days_per_workday(code: str) -> float:
     code = (
         code if code and is_supported_country(code) else ""
     )  # validation continues after an unknown country has been reported
-    return 7 / sum(not is_weekend(code, REFERENCE_MONDAY + number * _DAY) for number in range(7))
+    return 7 / sum(not is_weekend(code, REFERENCE_MONDAY + number * ONE_DAY) for number in range(7))
 
 
 def is_working_day(code: str, day: date) -> bool:

@@ -10,18 +10,17 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from itertools import pairwise
 
 from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
 from journeysim.tables.grids.count_tables import CountGrid
 from journeysim.utils.deferred import pl
-from journeysim.utils.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY, ONE_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]
 """Counts by day and by minute after midnight. Minutes from 1440 on are in the next morning."""
 
-_DAY = timedelta(days=1)
 _WEEKS_PER_YEAR = 52
 _MIN_CLOSURE_MIN = 180
 """Minimum daily gap in arrivals that counts as a closure, in minutes. Otherwise the site is always open."""
@@ -50,7 +49,7 @@ class WorkingDays:
 
         This is 0 unless the previous day's opening hours run past midnight.
         """
-        before, own = self._hours_on(day - _DAY), self._hours_on(day)
+        before, own = self._hours_on(day - ONE_DAY), self._hours_on(day)
         if before is None or before.close_min < MINUTES_PER_DAY:
             return 0
         ends = before.close_min - MINUTES_PER_DAY
@@ -79,7 +78,7 @@ class WorkingDays:
         evenings = {
             day: hours.evening_min
             for day in recorded
-            if day + _DAY in recorded and (hours := self._hours_on(day)) is not None
+            if day + ONE_DAY in recorded and (hours := self._hours_on(day)) is not None
         }
         early = minutes >= dates.replace_strict(evenings, default=2 * MINUTES_PER_DAY, return_dtype=pl.Int64)
         since = minutes - early.cast(pl.Int64) * MINUTES_PER_DAY
@@ -117,7 +116,7 @@ class WorkingDays:
         ends_of_nights = {day for day in after_nights if max(rosters[day]) < begins[day]}
         by_day: dict[date, dict[int, float]] = {}
         for day, numbers in sorted(rosters.items()):
-            hours, next_morning = self._hours_on(day), rosters.get(day + _DAY, {})
+            hours, next_morning = self._hours_on(day), rosters.get(day + ONE_DAY, {})
             own = {minute: number for minute, number in numbers.items() if minute >= begins[day]}
             is_night_end_only = (
                 day == max(rosters) and day in ends_of_nights and ends_of_nights != after_nights
@@ -163,7 +162,7 @@ class WorkingDays:
 
         Dates that only represent weekdays wrap around within the reference week.
         """
-        later = day + days * _DAY
+        later = day + days * ONE_DAY
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
@@ -196,7 +195,9 @@ class WorkingDays:
         hours over a year.
         """
         typical = [
-            Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)
+            Counter(self._hours_on(day + 7 * week * ONE_DAY) for week in range(_WEEKS_PER_YEAR)).most_common(
+                1
+            )
             for day in REFERENCE_WEEK
         ]
         return WorkingDays(lambda day: typical[day.weekday()][0][0], are_weekdays=True)

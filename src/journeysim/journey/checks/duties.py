@@ -28,7 +28,7 @@ from journeysim.journey.expected.own_shifts import (
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop
 from journeysim.tables.cell_dates import Span
-from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY
+from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, ONE_DAY, ONE_WEEK
 
 
 class Duty(NamedTuple):
@@ -168,7 +168,6 @@ def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, di
     return {days: dict(zip(people, duties, strict=True)) for days, duties in week.items()}
 
 
-_DAY, _WEEK = timedelta(days=1), timedelta(weeks=1)
 MAX_WORKDAYS_PER_WEEK = 5
 """Maximum number of working days per employee and week, following common practice."""
 _BALANCE_WEEKS, _MAX_CATCH_UP_SHARE = 3, 0.2
@@ -237,7 +236,7 @@ def compute_work_due(
     days, hours = _compute_contract_week(journey, name, first, dates)
     balance = 0.0
     for number in range(1, _BALANCE_WEEKS + 1):
-        week = [first - number * _WEEK + day * _DAY for day in range(_WEEK.days)]
+        week = [first - number * ONE_WEEK + day * ONE_DAY for day in range(ONE_WEEK.days)]
         if any(day in work_by_date for day in week):
             opened = [day for day in week if journey.hours_on(day)]
             balance += _compute_contract_week(journey, name, week[0], opened)[1] - _sum_planned_hours(
@@ -255,12 +254,12 @@ def _compute_contract_week(
     """Return an employee's contracted days and hours in one week, adjusted for leave and closures."""
     calendar, employee = journey.calendar, journey.people[name]
     group = next(group for group in journey.staff.values() if name in (group.people or ()))
-    week = [first + number * _DAY for number in range(_WEEK.days)]
+    week = [first + number * ONE_DAY for number in range(ONE_WEEK.days)]
     workable_days = [
         day
         for day in week
         if employee.can_work_on(calendar, day)
-        and any(journey.hours_on(day + by * _WEEK) for by in (-1, 0, 1))
+        and any(journey.hours_on(day + by * ONE_WEEK) for by in (-1, 0, 1))
     ]
     away = [day for day in workable_days if day not in dates or group.is_away(name, calendar, day)]
     max_days = min(MAX_WORKDAYS_PER_WEEK, len(workable_days))
@@ -275,7 +274,7 @@ def find_week_start(dates: Collection[date]) -> date:
     """
     first = min(dates)
     monday = first - timedelta(days=first.weekday())
-    return monday if max(dates) < monday + _WEEK else first
+    return monday if max(dates) < monday + ONE_WEEK else first
 
 
 def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
@@ -284,7 +283,7 @@ def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
     The week is the first one of ``dates``.
     """
     first = find_week_start(dates[:1])
-    week = [day for day in dates if day < first + _WEEK]
+    week = [day for day in dates if day < first + ONE_WEEK]
     work_by_date = collect_work_by_name(journey, add_closed_workdays(journey, week))
     shortfalls = (
         _compute_contract_week(journey, name, first, week)[1]
@@ -315,7 +314,7 @@ def find_roster_violations(
     if not journey.people or not dates:
         return ()
     first = min(dates[0], week_from or dates[0])
-    nearby_dates = find_rostered_dates(journey, first - _BALANCE_WEEKS * _WEEK, dates[-1] + 2 * _DAY)
+    nearby_dates = find_rostered_dates(journey, first - _BALANCE_WEEKS * ONE_WEEK, dates[-1] + 2 * ONE_DAY)
     workdays = add_closed_workdays(journey, dates)
     work_by_date = collect_work_by_name(journey, sorted({*nearby_dates, *workdays}))
     violations = [
@@ -326,8 +325,8 @@ def find_roster_violations(
             *_check_availability(journey, day, work_by_date),
         )
     ]
-    if dates[-1] + _DAY in work_by_date:
-        violations += _check_rest_periods(journey, dates[-1] + _DAY, work_by_date)
+    if dates[-1] + ONE_DAY in work_by_date:
+        violations += _check_rest_periods(journey, dates[-1] + ONE_DAY, work_by_date)
     for name in journey.people if week_from else ():
         due = compute_work_due(journey, name, first, dates, work_by_date)[1]
         # A shortfall from an earlier week was already reported for that week.
@@ -348,7 +347,7 @@ def _check_opening_and_closing(journey: Journey, day: date) -> Iterator[RosterVi
         for work in list_daily_work(journey, name, day)
     ]
     holders = {name for name, employee in people.items() if employee.keys}
-    moments = [] if journey.goes_on(day - _DAY) else [(hours.open_min, hours.open_min)]
+    moments = [] if journey.goes_on(day - ONE_DAY) else [(hours.open_min, hours.open_min)]
     if not journey.goes_on(day):
         slots = range(hours.open_min, hours.close_min, HALF_HOUR_MIN)
         moments.append((slots[-1], hours.close_min - 1))
@@ -376,7 +375,7 @@ def _check_availability(journey: Journey, day: date, work_by_date: WorkByName) -
 def _check_rest_periods(journey: Journey, day: date, work_by_date: WorkByName) -> Iterator[RosterViolation]:
     """Yield a violation for each employee who has too little rest since the previous day's work."""
     for name, work in work_by_date[day].items():
-        night = work_by_date.get(day - _DAY, {}).get(name)
+        night = work_by_date.get(day - ONE_DAY, {}).get(name)
         if night is not None:
             rest = work.spans[0][0] + MINUTES_PER_DAY - night.spans[-1][1]
             if rest < journey.working_time_rules.rest:

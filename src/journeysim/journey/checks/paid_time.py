@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from datetime import date, timedelta
+from datetime import date
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -24,9 +24,7 @@ from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Shift
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.identity_key import IdentityKey, cache_by_identity
-from journeysim.utils.units import MINUTES_PER_DAY
-
-_DAY, _DAYS_PER_WEEK = timedelta(days=1), 7
+from journeysim.utils.units import DAYS_PER_WEEK, MINUTES_PER_DAY, ONE_DAY
 
 
 class _PaidWork(NamedTuple):
@@ -60,21 +58,21 @@ def compute_contract_balance_min(journey: Journey, group: str, day: date) -> flo
     """Return an open day's share of what a group's contracts pay beyond the shifts of that calendar week."""
     if not journey.staff[group].people or journey.has_former_rules:
         return 0.0
-    return _spread_contract_balances(journey, day - day.weekday() * _DAY).get((group, day), 0.0)
+    return _spread_contract_balances(journey, day - day.weekday() * ONE_DAY).get((group, day), 0.0)
 
 
 def sum_closed_weeks_min(journey: Journey, group: str, day: date) -> float:
     """Return a group's contracted minutes in the wholly closed calendar weeks that follow an open day."""
     if not journey.staff[group].people or journey.has_former_rules:
         return 0.0
-    weeks_to_reopening = (day.weekday() + (count_days_to_reopening(journey, day) or 0)) // _DAYS_PER_WEEK
+    weeks_to_reopening = (day.weekday() + (count_days_to_reopening(journey, day) or 0)) // DAYS_PER_WEEK
     if weeks_to_reopening <= 1:
         return 0.0
     return (weeks_to_reopening - 1) * sum(_compute_contract_min(journey, group, _list_week(day)).values())
 
 
 def _list_week(day: date) -> list[date]:
-    return [day + (number - day.weekday()) * _DAY for number in range(_DAYS_PER_WEEK)]
+    return [day + (number - day.weekday()) * ONE_DAY for number in range(DAYS_PER_WEEK)]
 
 
 def _make_week_key(journey: Journey, monday: date) -> tuple[IdentityKey, date]:
@@ -171,6 +169,6 @@ def _find_paid_spans(
     if group in list_groups_with_own_shifts(journey):
         return [times], ()
     opened = [(hours.open_min, hours.close_min)]
-    if following := journey.hours_on(day + _DAY):
+    if following := journey.hours_on(day + ONE_DAY):
         opened.append((following.open_min + MINUTES_PER_DAY, following.close_min + MINUTES_PER_DAY))
     return intersect_spans([times], opened), list_new_closures(journey, day)

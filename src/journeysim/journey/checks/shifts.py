@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from datetime import date, timedelta
+from datetime import date
 
 from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, is_weekday_term, parse_day_terms
@@ -20,9 +20,8 @@ from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.shift_work import Employee, Shift, build_contract_shifts, to_day_keys
 from journeysim.journey.yaml.document import Loc
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.utils.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY, ONE_DAY
 
-_DAY = timedelta(days=1)
 LOST_SHIFT_MESSAGE = gettext_noop("this shift is not worked on {}, when the branch is closed")
 _OWN_SHIFTS_HINT = gettext_noop(
     "time outside them is neither worked nor paid, except by a group that works only on files"
@@ -79,7 +78,7 @@ def _warn_if_cut(checker: MapChecker, loc: Loc, worked: Iterable[tuple[date, Shi
     journey = checker.journey
     if cut := [(day, shift) for day, shift in worked if _is_cut(journey, day, shift)]:
         (day, shift), dates = cut[0], [day for day, _ in cut]
-        hours, is_in_file = journey.hours_on(day) or journey.hours_on(day + _DAY), loc[-1] == "count"
+        hours, is_in_file = journey.hours_on(day) or journey.hours_on(day + ONE_DAY), loc[-1] == "count"
         assert hours is not None
         assert shift.hours is not None
         found, days = format_span(shift.hours), str(day) if is_in_file else describe_dates(journey, dates)
@@ -98,7 +97,7 @@ def _is_cut(journey: Journey, day: date, shift: Shift) -> bool:
     if shift.hours is None:
         return False
     if (hours := journey.hours_on(day)) is None:  # a night shift can reach into the next day's hours
-        following = journey.hours_on(day + _DAY)
+        following = journey.hours_on(day + ONE_DAY)
         return following is not None and shift.hours[1] > following.open_min + MINUTES_PER_DAY
     start, end = shift.times(hours)
     for opens, closes in _iter_adjacent_hours(journey, day):
@@ -108,7 +107,7 @@ def _is_cut(journey: Journey, day: date, shift: Shift) -> bool:
 
 def _iter_adjacent_hours(journey: Journey, day: date) -> Iterator[tuple[int, int]]:
     for number in (-1, 0, 1):
-        if hours := journey.hours_on(day + number * _DAY):
+        if hours := journey.hours_on(day + number * ONE_DAY):
             yield hours.open_min + number * MINUTES_PER_DAY, hours.close_min + number * MINUTES_PER_DAY
 
 
@@ -188,10 +187,10 @@ def find_idle_employees(journey: Journey, group: str) -> list[str]:
     shifts = (shift for each in journey.staff.values() for shift in (each.shifts or {}).values())
     named = {name for shift in shifts for name in shift.names}
     others = {name: each for name, each in staff.people.items() if name not in named}
-    for monday in sorted({day - day.weekday() * _DAY for day in journey.open_dates}) if others else ():
+    for monday in sorted({day - day.weekday() * ONE_DAY for day in journey.open_dates}) if others else ():
         if not staff.is_planned(calendar, monday):
             continue
-        week, due = journey.hours_of(monday + number * _DAY for number in range(7)), {}
+        week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
         for name, employee in others.items():
             usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
             if days := sum(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from datetime import date, timedelta
+from datetime import date
 from functools import lru_cache
 from itertools import pairwise
 
@@ -19,11 +19,10 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, StaffGroup, StaffMemberId
 from journeysim.journey.schema.shift_work import Shift
 from journeysim.tables.cell_dates import Span
-from journeysim.utils.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY, ONE_DAY
 
 MAX_CLOSED_DAYS = 31
 """Assumption: if the branch is closed for longer than this, its back office and its channels close too."""
-_DAY = timedelta(days=1)
 _WHOLE_DAY = OpeningHours(((0, MINUTES_PER_DAY),), "serve")
 
 
@@ -47,12 +46,12 @@ def list_groups_with_own_shifts(journey: Journey) -> tuple[str, ...]:
 def count_days_to_reopening(journey: Journey, day: date) -> int | None:
     """Return the days from a date to the next open day, or None if that is over `MAX_CLOSED_DAYS` later."""
     later = range(1, MAX_CLOSED_DAYS + 2)
-    return next((days for days in later if get_actual_hours(journey, day + days * _DAY)), None)
+    return next((days for days in later if get_actual_hours(journey, day + days * ONE_DAY)), None)
 
 
 def is_shut_down(journey: Journey, day: date) -> bool:
     """Return whether a date falls in a closure of more than `MAX_CLOSED_DAYS`."""
-    earlier = (day - days * _DAY for days in range(MAX_CLOSED_DAYS + 1))
+    earlier = (day - days * ONE_DAY for days in range(MAX_CLOSED_DAYS + 1))
     last_open = next((each for each in earlier if get_actual_hours(journey, each)), None)
     return last_open != day and (last_open is None or count_days_to_reopening(journey, last_open) is None)
 
@@ -128,9 +127,9 @@ def count_staff_outside_hours(
     opened = tuple(
         (hours.open_min - earlier * MINUTES_PER_DAY, hours.close_min - earlier * MINUTES_PER_DAY)
         for earlier in (0, 1)
-        if (hours := journey.hours_on(day - earlier * _DAY))
+        if (hours := journey.hours_on(day - earlier * ONE_DAY))
     )
-    return _add_shifts_outside(count_on_shift(day), count_on_shift(day - _DAY), opened)
+    return _add_shifts_outside(count_on_shift(day), count_on_shift(day - ONE_DAY), opened)
 
 
 @lru_cache(maxsize=1024)

@@ -8,10 +8,9 @@ passes it every visit ends, whatever the demand.
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from functools import partial
+from functools import partial, reduce
 from itertools import product
 from typing import NamedTuple
 
@@ -22,12 +21,7 @@ from journeysim.journey.expected.withdrawals import compute_retained_share
 from journeysim.journey.schema.customers import Segment
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.touchpoints import (
-    LEAVE,
-    RoutingRule,
-    Touchpoint,
-    find_reachable_nodes,
-)
+from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, Touchpoint, find_reachable_nodes
 from journeysim.language import lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
@@ -436,7 +430,7 @@ class RouteLoop:
                 *steps[:MAX_TOUCHPOINTS_SHOWN],
                 lazy_format("{} more", len(steps) - MAX_TOUCHPOINTS_SHOWN),
             ]
-        return functools.reduce(functools.partial(lazy_format, "{} → {}"), [*steps, self.touchpoints[0]])
+        return reduce(partial(lazy_format, "{} → {}"), [*steps, self.touchpoints[0]])
 
 
 _SERVED, _FAILED, _SERVED_OR_FAILED = (

@@ -57,10 +57,7 @@ from journeysim.journey.yaml.scalars import (
 from journeysim.language import gettext_noop
 from journeysim.tables.cell_dates import Span, is_weekday_placeholder
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import MINUTES_PER_DAY
-
-_DAYS_PER_WEEK = 7
-
+from journeysim.utils.units import DAYS_PER_WEEK, MINUTES_PER_DAY
 
 StaffMemberId = tuple[str, int | str]
 """A server's identity: the shift name (empty for ``count``) and a name or a number starting at 1."""
@@ -108,7 +105,7 @@ class RosterTable:
             return day
         same_weekday = self.dates_like(day)
         return (
-            same_weekday[(day - same_weekday[0]).days // _DAYS_PER_WEEK % len(same_weekday)]
+            same_weekday[(day - same_weekday[0]).days // DAYS_PER_WEEK % len(same_weekday)]
             if same_weekday
             else None
         )
@@ -658,7 +655,7 @@ def _is_week_planned(
     calendar: Calendar, shifts: Mapping[str, Shift] | None, table: RosterTable | None, monday: date
 ) -> bool:
     """Return whether a roster table or a shift covers any day of a week."""
-    week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
+    week = [monday + timedelta(days=number) for number in range(DAYS_PER_WEEK)]
     is_in_table = table is not None and any(map(table.has, week))
     return is_in_table or any(
         shift.is_worked_on(calendar, day) for day in week for shift in (shifts or {}).values()

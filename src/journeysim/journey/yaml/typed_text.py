@@ -10,9 +10,8 @@ from collections.abc import Sequence
 from functools import lru_cache
 
 from journeysim.tables.cell_dates import PARTS_OF_DAY, RANGE_SEPARATOR, parse_time_of_day
-from journeysim.utils.units import MINUTES_PER_DAY, format_end_time
+from journeysim.utils.units import MINUTES_PER_DAY, NOON_MIN, format_end_time
 
-NOON_MIN = 720
 EARLY_HOUR = re.compile(r"[1-6](?!\d)")
 """The start of a time that is more likely in the afternoon than at night."""
 POINT_IN_THOUSANDS = re.compile(r"(?<![\d.])[1-9]\d{0,2}\.\d\d0(?![\deE])")

@@ -20,7 +20,7 @@ from journeysim.language import gettext_noop
 MAX_STATES = 20
 """Limit on the states of an option. Each is followed for every person in every month."""
 _Months = Annotated[PositiveCount, Field(le=600)]
-_Rate = Annotated[Share, Field(lt=1)]
+AnnualRate = Annotated[Share, Field(lt=1)]
 _Factor = Annotated[NonNegative, Field(le=1000)]
 _WayOfJoining = Literal[
     "word_of_mouth", "general_impression", "size", "convenience", "win_back", "referral", "new_customers"
@@ -43,7 +43,7 @@ class CustomerState(StrictModel):
     probability: Share = Field(
         1.0, description="Probability of entering after such an outcome, joining or visit.", examples=[0.1]
     )
-    entering_per_year: _Rate = Field(
+    entering_per_year: AnnualRate = Field(
         0.0, description="Share of the other customers who enter in a year without a cause.", examples=[0.2]
     )
     initial_share: Annotated[Share | None, Key(label=gettext_noop("initial share of the state {name}"))] = (
@@ -66,7 +66,7 @@ class CustomerState(StrictModel):
     churn_factor: Annotated[_Factor, Key(label=gettext_noop("factor on churn in the state {name}"))] = Field(
         1.0, description="Multiplier on the rate at which they switch banks.", examples=[0.5]
     )
-    churn_per_year: _Rate | None = Field(
+    churn_per_year: AnnualRate | None = Field(
         None, description="Share of them who leave in a year, whatever their experience.", examples=[0.4]
     )
     margin_factor: Annotated[_Factor, Key(label=gettext_noop("factor on the margin in the state {name}"))] = (

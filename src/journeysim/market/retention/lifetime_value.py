@@ -12,12 +12,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.market.money import (
-    NPV_MONTHS,
-    CustomerLedger,
-    compute_discount_factors,
-    extrapolate_rates,
-)
+from journeysim.market.money import NPV_MONTHS, CustomerLedger, compute_discount_factors, extrapolate_rates
 from journeysim.market.retention.programmes import is_active
 from journeysim.market.retention.state_outlook import (
     follow_final_customers,

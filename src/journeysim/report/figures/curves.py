@@ -29,13 +29,11 @@ from journeysim.report.figures.monthly import (
     plot_months,
     read_curves,
 )
-from journeysim.report.run_inputs import choose_language
+from journeysim.report.run_inputs import NO_MARKET, choose_language
 from journeysim.report.sheet import draw_lines_with_bands, require_table, select_estimates
 from journeysim.statistics import estimate_mean
 from journeysim.utils.quantities import format_axis_number, format_percent
 from journeysim.utils.units import FloatArray
-
-_NO_MARKET = "the scenario has no market"
 
 
 def reputation_by_month(
@@ -108,7 +106,7 @@ def retention_curve(
     columns = ["name", "option", "replication", "scope", "metric", "month", "value"]
     curves = estimate_retention(require_table(run, "metrics", columns))
     if not curves:
-        raise ValueError(f"metrics: retained by month is required, none found: {_NO_MARKET}")
+        raise ValueError(f"metrics: retained by month is required, none found: {NO_MARKET}")
     segments = [name for name in curves if name]
     if segment is not None and segment not in segments:
         raise ValueError(
@@ -131,7 +129,7 @@ def select_curves(source: Run | pl.DataFrame, metric: str) -> Curves:
     ``source`` is a run, `Run.summary` or `Run.differences`.
     """
     table = require_table(source, "summary", ["option"]).rename({"difference": "mean"}, strict=False)
-    rows = select_estimates(table, "all", [metric], monthly=True, missing_reason=_NO_MARKET)
+    rows = select_estimates(table, "all", [metric], monthly=True, missing_reason=NO_MARKET)
     return read_curves(source, rows)
 
 

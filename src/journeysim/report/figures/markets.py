@@ -16,7 +16,7 @@ from journeysim.market.projection.records import format_flow_name
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.figures.findings import state_stories
 from journeysim.report.figures.monthly import Scale, find_subject, make_panel, plot_months, read_curves
-from journeysim.report.run_inputs import admit_guesses, choose_language
+from journeysim.report.run_inputs import NO_MARKET, admit_guesses, choose_language
 from journeysim.report.sheet import (
     TEXT_COLOUR,
     WIDTH_IN,
@@ -37,8 +37,6 @@ from journeysim.report.sheet import (
 )
 from journeysim.utils.quantities import format_axis_number, format_signed
 from journeysim.utils.units import FloatArray
-
-_NO_MARKET = "the scenario has no market"
 
 
 def told_by_month(
@@ -71,7 +69,7 @@ def told_by_month(
         If the scenario has no market, so that the summary has no monthly metrics.
     """
     people = select_estimates(
-        summary, "all", ("told_good", "told_bad"), monthly=True, missing_reason=_NO_MARKET
+        summary, "all", ("told_good", "told_bad"), monthly=True, missing_reason=NO_MARKET
     )
     with use_language(choose_language(summary, language)):
         labels = {"told_good": _("good stories"), "told_bad": _("bad stories")}
@@ -115,7 +113,7 @@ def customers_by_rung(
         If the scenario has no market, so that the summary has no loyalty tiers.
     """
     language = choose_language(summary, language)
-    customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=_NO_MARKET)
+    customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=NO_MARKET)
     tiers = list_unique_names(customers, "name")
     with use_language(language):
         curves = {format_part_name(tier): read_curves(summary, customers.filter(name=tier)) for tier in tiers}
@@ -152,7 +150,7 @@ def churn_by_reason(
         If the scenario has no market, so that the summary has no reasons for churn.
     """
     language = choose_language(summary, language)
-    lost = pair_intervals(summary, select_estimates(summary, "reason", ("lost",), missing_reason=_NO_MARKET))
+    lost = pair_intervals(summary, select_estimates(summary, "reason", ("lost",), missing_reason=NO_MARKET))
     nonzero = lost.filter(pl.col("mean").max().over("name") > 0)
     lost = lost if nonzero.is_empty() else nonzero
     options = list_unique_names(lost)

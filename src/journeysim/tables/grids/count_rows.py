@@ -25,7 +25,7 @@ from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
 from journeysim.tables.time_zones import split_zone
-from journeysim.utils.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY, NOON_MIN
 
 Cells = Sequence[Cell]
 RowTimes = Mapping[int, tuple[date, int]]
@@ -45,7 +45,6 @@ _MAX_COLUMNS_TRIED = 5
 _MAX_TEXT_COLUMNS = 200
 _MIN_HOUR_ROW_SHARE = 0.9
 """Minimum share of dated rows that must hold an hour if the heading does not identify the column."""
-NOON_MIN = MINUTES_PER_DAY // 2
 _MAX_LUNCH_MIN = 180
 _LATEST_CLOCK_CHANGE_MIN = 4 * 60
 

@@ -28,12 +28,12 @@ from journeysim.tables.cell_dates import (
 )
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.count_columns import choose_staff_column
-from journeysim.tables.grids.count_rows import NOON_MIN, is_number
+from journeysim.tables.grids.count_rows import is_number
 from journeysim.tables.grids.count_tables import CountGrid, RosterRow, find_count_grid
 from journeysim.tables.grids.roster_teams import find_row_teams
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Cell, Sheet, format_cell, preview_rows, to_rows_and_columns
-from journeysim.utils.units import MINUTES_PER_DAY
+from journeysim.utils.units import MINUTES_PER_DAY, NOON_MIN
 
 OnDuty = dict[date, dict[int, float]]
 _TIME = rf"(?:(?:{'|'.join(PARTS_OF_DAY)}) ?)?\d{{1,2}}(?:[:.\uff1a点](?:\d\d|半)|点)?(?: ?[AaPp][Mm]\b)?"

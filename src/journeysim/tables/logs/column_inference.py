@@ -27,7 +27,7 @@ from journeysim.tables.logs.cell_roles import (
     share_true,
 )
 from journeysim.tables.timestamps import DURATION_UNITS, parse_durations
-from journeysim.utils.units import FloatArray, IntArray
+from journeysim.utils.units import GOLDEN_FRACTION, FloatArray, IntArray
 
 _SAMPLE_ROWS = 2500
 """Number of rows, earliest first, on which mappings are compared."""
@@ -422,8 +422,6 @@ _WAIT_THRESHOLD_S, _MIN_WAITING_ROWS = 30, 15
 _ROUNDING_S = 2.0
 """Shorter waits and services can be rounding errors between two equal times."""
 _WORST_SCORE = -12.0
-_GOLDEN_FRACTION = (5**0.5 - 1) / 2
-"""The fractional parts of this number's multiples are spread evenly and irregularly over 0 to 1."""
 Values = TypeVar("Values", FloatArray, IntArray)
 
 
@@ -536,7 +534,7 @@ def _score_server_overlap(
 
 def _shuffle(values: Values) -> Values:
     """Shuffle an array, in the same way every time."""
-    return values[np.argsort(np.arange(len(values)) * _GOLDEN_FRACTION % 1)]
+    return values[np.argsort(np.arange(len(values)) * GOLDEN_FRACTION % 1)]
 
 
 def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:

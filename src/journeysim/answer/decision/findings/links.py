@@ -14,7 +14,7 @@ from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_NAME, RatioIn
 MEAN_WAIT, _MATCHED_RATIO = "wait_all_mean_min", "hazard_ratio_per_minute"
 _MAX_WAIT_FACTOR = 2
 """Factor on the mean wait beyond which the effect on churn is an extrapolation that tends to overshoot."""
-_MIN_CLIPPING = 0.001
+MIN_CLIPPING = 0.001
 _PRICE_FACTOR = "harm_price_factor"
 _MIN_PRICE_FACTOR = 0.9
 """A smaller cut in the price of harm is lost in its sampled range."""
@@ -76,7 +76,7 @@ def _find_clipping(card: Scorecard, interval: RatioInterval) -> Iterator[Finding
     matched = card.get_samples(card.baseline, _MATCHED_RATIO)
     wanted = card.uncertain_values.get(HAZARD_RATIO_NAME, interval.compute_quantile())
     for sign in (1, -1):
-        if (is_clipped := sign * (matched - wanted) > _MIN_CLIPPING).any():
+        if (is_clipped := sign * (matched - wanted) > MIN_CLIPPING).any():
             ratio = round(float(np.mean(matched[is_clipped])), 2)
             yield Finding.of(
                 "ratio_clipped_up" if sign > 0 else "ratio_clipped_down",

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from journeysim.answer.decision.findings.links import MEAN_WAIT, get_hazard_ratio
+from journeysim.answer.decision.findings.links import MEAN_WAIT, MIN_CLIPPING, get_hazard_ratio
 from journeysim.answer.decision.records import Finding, Share
 from journeysim.answer.estimates.comparison import CUSTOMERS, NPV
 from journeysim.answer.estimates.gain_sources import round_npv
@@ -17,7 +17,6 @@ from journeysim.answer.estimates.uncertainty import GainDistribution, Spread
 from journeysim.market.parameters.survey import NEW_CUSTOMERS, QUESTIONS
 
 _BY_WORD_OF_MOUTH = {CUSTOMERS: "customers_by_word_of_mouth", NPV: "npv_by_word_of_mouth"}
-_MIN_CLIPPING = 0.001
 
 
 class GainParts(NamedTuple):
@@ -75,7 +74,7 @@ def find_survey_warnings(card: Scorecard) -> Iterator[Finding]:
             continue
         matched = card.get_samples(card.baseline, QUESTIONS[key].metric)
         wanted = card.uncertain_values.get(key, share)
-        if (is_clipped := np.abs(matched - wanted) > _MIN_CLIPPING).any():
+        if (is_clipped := np.abs(matched - wanted) > MIN_CLIPPING).any():
             yield Finding.of(
                 "survey_choice_unreached" if key == NEW_CUSTOMERS else "survey_talk_unreached",
                 n=int(is_clipped.sum()),

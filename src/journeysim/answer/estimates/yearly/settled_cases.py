@@ -10,9 +10,7 @@ from datetime import date
 import numpy as np
 
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.estimates.yearly.year import (
-    find_open_dates,
-)
+from journeysim.answer.estimates.yearly.year import find_open_dates
 from journeysim.journey.checks.outcomes import can_succeed_later_without, iter_reachable_rules
 from journeysim.journey.schema.model import Journey
 from journeysim.market.settings import MONTHS_PER_YEAR

@@ -22,7 +22,7 @@ from journeysim.journey.schema.forms.other_forms import ARRIVAL_RATE
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import REMOVE, Patch, join_path, to_plain_data
 from journeysim.journey.schema.servers import StaffGroup
-from journeysim.journey.schema.touchpoints import Queue, RoutingRule, Touchpoint
+from journeysim.journey.schema.touchpoints import TIME_LIMIT_KEYS, Queue, RoutingRule, Touchpoint
 from journeysim.journey.yaml.document import Document, Loc, get_entries
 from journeysim.journey.yaml.keys import iter_union_members
 from journeysim.journey.yaml.parser import is_in_change, parse_scalar
@@ -32,7 +32,6 @@ MONEY_KEY = re.compile(r"(^|\.)(cost(_once|_each|_per_\w+)?|margin_per_year|pric
 """The end of a key or path that holds an amount of money."""
 _QUANTITIES = (int, float, date, Distribution, LatenessDistribution, Arrivals, Hours, StaffGroup)
 """The types that are written as a number, a duration or a time, at least in their short form."""
-_TIME_LIMITS = ("promised_within", "after")  # durations that the schema keeps as text
 _CHANGES = ("set", "set_before", "add", "grid", "remove", "guesses")
 _PATHS = object()
 """Stands for the type of a mapping or list of dotted paths."""
@@ -110,7 +109,7 @@ def _enter(kind: Any, key: str) -> Any:
     members, item = [*iter_union_members(kind)], get_entry_type(kind, 0)
     if key in get_type_fields(item):
         return _enter(item, key)
-    if key in _TIME_LIMITS and key in get_type_fields(kind):
+    if key in TIME_LIMIT_KEYS and key in get_type_fields(kind):
         return Distribution
     if Touchpoint in members and key == "queue":
         return Queue

@@ -16,14 +16,7 @@ from journeysim.answer.run_result import Run
 from journeysim.errors import Problem, raise_if_problems
 from journeysim.journey.checks.conversations import find_steps_without_wait, number_conversations
 from journeysim.journey.schema.model import Journey
-from journeysim.language import (
-    _,
-    gettext_noop,
-    join_messages,
-    lazy_format,
-    translate_name,
-    translate_plural,
-)
+from journeysim.language import _, gettext_noop, join_messages, lazy_format, translate_name, translate_plural
 from journeysim.report.drawing.blueprint.guesses import GUESS_MARK, Guesses
 from journeysim.report.drawing.blueprint.levels import SatisfactionCurve, build_curve, is_out_of_order
 from journeysim.report.drawing.blueprint.results import BarScales, compute_bar_scales, measure_touchpoints
@@ -52,13 +45,12 @@ from journeysim.report.drawing.formats import (
     format_staff_count,
 )
 from journeysim.report.drawing.money import describe_money
-from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, compute_planned_flows
+from journeysim.report.drawing.planned import NAN, DrawnRoute, PlannedTouchpoint, compute_planned_flows
 from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Option, Scenario
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.utils.quantities import format_days, format_months, format_rough_duration
 
-NAN = math.nan
 MAX_STARS = 3
 """Maximum number of moments of truth marked with a star.
 

@@ -56,7 +56,7 @@ from journeysim.utils.tones import BETTER, WORSE
 from journeysim.utils.units import MINUTES_PER_DAY
 
 SMALL_FONT, LANE_FONT = Font(7.5), Font(9, bold=True)
-_NOTE_FONT = Font(8.5)
+NOTE_FONT = Font(8.5)
 _OVERHANG = GAP / 2 - 0.04
 _UNLABELLED_SHARE_THRESHOLD = 0.995
 """Routes with at least this share get no percentage label, because all customers take them."""
@@ -247,7 +247,7 @@ def build_note_lanes(content: DrawingContent, row: CardRow) -> list[Lane]:
 
     def build(number: int, title: str) -> Lane:
         def list_texts(card: TouchpointCard) -> Iterator[tuple[str, Font, TextRole]]:
-            yield (card.action if has_actions else "", *card.research)[number], _NOTE_FONT, TextRole.STRONG
+            yield (card.action if has_actions else "", *card.research)[number], NOTE_FONT, TextRole.STRONG
 
         note = _("from research") if number else ""
         return _build_text_lane(row, title, note, NOTE_KINDS[number], list_texts, _OVERHANG)

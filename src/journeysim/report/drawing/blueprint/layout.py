@@ -22,6 +22,7 @@ from journeysim.report.drawing.blueprint.departures import round_departures
 from journeysim.report.drawing.blueprint.emotion import build_emotion_lane
 from journeysim.report.drawing.blueprint.lanes import (
     LANE_FONT,
+    NOTE_FONT,
     SMALL_FONT,
     Lane,
     build_changes_lane,
@@ -61,7 +62,6 @@ from journeysim.utils.quantities import format_mean_count, format_rough_duration
 
 _TEXT_FONT, _BOLD_FONT = Font(8), Font(8, bold=True)
 _STAGE_FONT = Font(10.5, bold=True)
-_NOTE_FONT = Font(8.5)
 _LANE_PAD, _NAME_GAP = 0.09, 0.02
 _ROW_GAP = 0.35
 _BOTTOM_MARGIN = 0.22
@@ -197,7 +197,7 @@ def _lay_out_legend(content: DrawingContent, width: float, y: float) -> tuple[li
         left += needed + _LEGEND_GAP
     y += row + 0.04
     notes = [
-        (wrap_to_width(note, _NOTE_FONT, width - 2 * MARGIN, 4), _NOTE_FONT, TextRole.PLAIN)
+        (wrap_to_width(note, NOTE_FONT, width - 2 * MARGIN, 4), NOTE_FONT, TextRole.PLAIN)
         for note in content.notes
     ]
     texts = stack_texts(notes, MARGIN, y, gap=0.04)

@@ -15,10 +15,10 @@ Falls = dict[tuple[str, str], float]
 """The net share of the cases that each kind of part, at each touchpoint, makes dissatisfied."""
 
 _MAX_OPEN_SHARE, _MIN_COHORT = 0.02, 200
-_ENDS, _IS_VISIT = pl.col("case_outcome").is_not_null(), pl.col("kind") == "contact"
+ENDS_CASE, IS_VISIT = pl.col("case_outcome").is_not_null(), pl.col("kind") == "contact"
 _IS_QUEUE = pl.col("part") == "queue"
 _IS_UNSERVED = pl.col("outcome").is_in(UNSERVED_OUTCOME_NAMES).fill_null(False)
-_IS_RATED = _ENDS & pl.col("case_score").is_not_null()
+_IS_RATED = ENDS_CASE & pl.col("case_score").is_not_null()
 
 
 def has_scores_so_far(rows: pl.DataFrame) -> bool:
@@ -50,22 +50,22 @@ def add_earlier_cases(cohort: Falls, rows: pl.DataFrame, satisfied_score: float)
 def sum_changes(rows: pl.DataFrame, satisfied_score: float, *, has_scores: bool) -> Falls:
     """Return the falls of exactly the given cases, which must all have ended with a rating."""
     verdict, blamed = pl.col("case_score").max().over("case"), pl.col("blamed").fill_null(False)
-    score: pl.Expr = pl.when(_ENDS | blamed).then(verdict)
+    score: pl.Expr = pl.when(ENDS_CASE | blamed).then(verdict)
     if has_scores:
         rows, contact = rows.sort("case", "contact", maintain_order=True), ("case", "contact")
         # A last wait or a broken promise is felt where the ledger blames it, not where the case is closed.
-        ends_waiting = (_ENDS & (~_IS_VISIT | pl.col("late"))).any().over(contact)
+        ends_waiting = (ENDS_CASE & (~IS_VISIT | pl.col("late"))).any().over(contact)
         score = (
-            pl.when(_ENDS | (blamed & ends_waiting))
+            pl.when(ENDS_CASE | (blamed & ends_waiting))
             .then(verdict)
             .when(_IS_QUEUE & ~_IS_UNSERVED)
             .then("so_far_queued")
-            .when(_IS_VISIT)
+            .when(IS_VISIT)
             .then("so_far")
             .when(pl.col("wait_score").is_not_null())
             .then(pl.col("so_far_before").max().over(contact))
         )
-    is_over = (_ENDS.cum_sum() - _ENDS).over("case") > 0
+    is_over = (ENDS_CASE.cum_sum() - ENDS_CASE).over("case") > 0
     felt = rows.select("case", "part", "place", score=score, is_over=is_over)
     felt = felt.filter(~pl.col("is_over")).drop_nulls("score")
     is_bad = (pl.col("score") < satisfied_score).cast(pl.Int64)
@@ -77,7 +77,9 @@ def sum_changes(rows: pl.DataFrame, satisfied_score: float, *, has_scores: bool)
 
 def select_cohort(rows: pl.DataFrame) -> pl.DataFrame:
     """Return the rated cases that began after the warm-up, and early enough for slow ones to end too."""
-    cases = rows.group_by("case").agg(pl.col("day").first(), is_open=~_ENDS.any(), is_rated=_IS_RATED.any())
+    cases = rows.group_by("case").agg(
+        pl.col("day").first(), is_open=~ENDS_CASE.any(), is_rated=_IS_RATED.any()
+    )
     whole = cases.filter(pl.col("day") >= 0)
     days = whole.group_by("day").agg(pl.len(), pl.col("is_open").sum()).sort("day")
     last = days.filter(pl.col("is_open").cum_sum() <= _MAX_OPEN_SHARE * pl.col("len").cum_sum())["day"].max()

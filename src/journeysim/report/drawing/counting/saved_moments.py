@@ -23,11 +23,10 @@ from journeysim.experience.visits import SATISFIED_THRESHOLD
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import SELF_SERVICE_CHANNELS, Journey
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, parse_time_limit
+from journeysim.report.drawing.counting.falls import ENDS_CASE, IS_VISIT
 from journeysim.utils.units import TICKS_PER_MINUTE
 
 _STREAMS = RandomStreams(0, 0)
-_ENDS = pl.col("case_outcome").is_not_null()
-_IS_VISIT = pl.col("kind") == "contact"
 _WITHDRAWS = pl.col("case_outcome").eq_missing(BUILT_IN_OUTCOMES[0])
 _SIMILAR_WAITS = 1.2
 """Waits within about this factor of each other count as equally long."""
@@ -84,9 +83,9 @@ def _separate_queues(rows: pl.DataFrame, journey: Journey, rules: ExperienceRule
 
 def _separate_delays(rows: pl.DataFrame, journey: Journey, rules: ExperienceRules) -> pl.DataFrame:
     """Score each wait between visits at its longest leg, and clear the service that it has spoilt."""
-    is_leg, service, delay = ~_IS_VISIT & ~pl.col("parallel"), pl.col("service_score"), pl.col("delay")
+    is_leg, service, delay = ~IS_VISIT & ~pl.col("parallel"), pl.col("service_score"), pl.col("delay")
     start, end = pl.when(is_leg).then("joined"), pl.when(is_leg).then("ended")
-    is_judged = (_IS_VISIT | (_ENDS & ~_WITHDRAWS)).any().over("episode")
+    is_judged = (IS_VISIT | (ENDS_CASE & ~_WITHDRAWS)).any().over("episode")
     is_longest = _is_lowest(start - end) & is_judged
     acceptable = _list_acceptable_waits(journey)
     rows = rows.with_columns(
@@ -132,7 +131,7 @@ def _place_ratings(rows: pl.DataFrame, journey: Journey, rules: ExperienceRules)
     vital = [name for name, point in journey.touchpoints.items() if point.moment_of_truth]
     is_vital = pl.col("place").is_in(vital)
     is_vital = (
-        pl.when(_IS_VISIT)
+        pl.when(IS_VISIT)
         .then(is_vital)
         .otherwise((is_vital & pl.col("is_first_service")).any().over("episode"))
     )
@@ -164,7 +163,7 @@ def _score_broken_promises(journey: Journey) -> pl.Expr:
             )
             first, last = since.min().over("case").dt.date(), pl.col("ended").dt.date()
             taken = pl.business_day_count(first, last) if in_working_days else (last - first).dt.total_days()
-            late = pl.when(_ENDS, taken > days, need=name).then(need.score_if_late).otherwise(late)
+            late = pl.when(ENDS_CASE, taken > days, need=name).then(need.score_if_late).otherwise(late)
     return late
 
 
@@ -175,7 +174,7 @@ def _rate_endings(count: int, rules: ExperienceRules) -> pl.Expr:
     effort = (rules.effort.contact * (pl.col("contact").max().over("case") - 1)).clip(0, rules.effort.most)
     overdue = pl.col("delay").min().over("episode").clip(upper_bound=0)
     rating = pl.sum_horizontal(pl.Series(notice), "news", "late", overdue, -effort).clip(-1, 1)
-    return pl.when(_WITHDRAWS).then("wait_score").when(_ENDS).then(rating)
+    return pl.when(_WITHDRAWS).then("wait_score").when(ENDS_CASE).then(rating)
 
 
 def _score_waits(

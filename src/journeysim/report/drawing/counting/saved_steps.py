@@ -13,12 +13,12 @@ from journeysim.branch.visits_table import IS_STAFFED
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
+from journeysim.report.drawing.counting.falls import IS_VISIT
 from journeysim.report.drawing.counting.saved_moments import add_moments
 
 CASE = ("replication", "case_id")
 WITHDRAWN, UNSERVED, OTHER = BUILT_IN_OUTCOMES
 _OF_CASE = (*CASE, "day", "segment", "need")
-_IS_VISIT = pl.col("kind") == "contact"
 
 
 def convert_steps_to_ledger(
@@ -30,7 +30,7 @@ def convert_steps_to_ledger(
     nearest to its score that saved steps allow.
     """
     rows = _read_steps(steps, journey)
-    rows = _sort(_place_visit_endings(rows, journey), rows.filter(~_IS_VISIT))
+    rows = _sort(_place_visit_endings(rows, journey), rows.filter(~IS_VISIT))
     is_whole = (pl.col("visit_id") == pl.col("case_id")).any().over(CASE)
     rows = rows.with_columns(day=pl.when(is_whole).then(pl.col("day").min().over(CASE)).otherwise(-1))
     main, beside = _separate_main_line(rows, journey)
@@ -42,7 +42,7 @@ def convert_steps_to_ledger(
         case=pl.struct(CASE).rank("dense"), episode=pl.struct(*CASE, visit=visit).rank("dense")
     )
     return add_moments(rows, journey, rules).with_columns(
-        ended=pl.when(_IS_VISIT | pl.col("outcome").ne_missing("in_progress")).then("ended"),
+        ended=pl.when(IS_VISIT | pl.col("outcome").ne_missing("in_progress")).then("ended"),
         case_score=pl.col("rating").min().over(CASE) if rates_whole_cases else "rating",
         case_min=(pl.col("ended") - pl.col("joined").min().over(CASE)).dt.total_seconds() / 60,
     )
@@ -71,7 +71,7 @@ def _read_steps(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
 
 def _place_visit_endings(rows: pl.DataFrame, journey: Journey) -> pl.DataFrame:
     """Return the visits' steps, with each case's outcome only in the step at which it ends."""
-    visits, outcome, place = rows.filter(_IS_VISIT).with_row_index(), pl.col("case_outcome"), pl.col("place")
+    visits, outcome, place = rows.filter(IS_VISIT).with_row_index(), pl.col("case_outcome"), pl.col("place")
     is_served, visit = pl.col("outcome") == "served", ("replication", "visit_id")
     flags = visits.select("step", IS_STAFFED, is_served)
     deciding = pl.col("index").is_in(find_deciding_steps(*(each.to_numpy() for each in flags)).tolist())
@@ -98,11 +98,11 @@ def _place_visit_endings(rows: pl.DataFrame, journey: Journey) -> pl.DataFrame:
 def _separate_main_line(rows: pl.DataFrame, journey: Journey) -> tuple[pl.DataFrame, pl.DataFrame]:
     """Return the cases' main lines, with a row for each ending between visits, and what runs beside them."""
     outcome, ended = pl.col("case_outcome"), pl.col("ended")
-    ends_away = outcome.is_not_null() & (~_IS_VISIT | (outcome == WITHDRAWN))
+    ends_away = outcome.is_not_null() & (~IS_VISIT | (outcome == WITHDRAWN))
     endings = rows.filter(ends_away).select(
         *_OF_CASE, "place", outcome, ended, joined=ended, kind=pl.lit("ending"), parallel=False
     )
-    is_only_ending = ends_away & ~_IS_VISIT & pl.col("started_min").is_null() & (pl.col("joined") == ended)
+    is_only_ending = ends_away & ~IS_VISIT & pl.col("started_min").is_null() & (pl.col("joined") == ended)
     rows = rows.filter(~is_only_ending).with_columns(case_outcome=pl.when(~ends_away).then(outcome))
     # Work lasts until whatever started with it is done.
     forks = pl.col("place").is_in([name for name, point in journey.touchpoints.items() if point.in_parallel])
@@ -123,7 +123,7 @@ def _add_delays(main: pl.DataFrame, journey: Journey) -> pl.DataFrame:
         since=pl.col("ended").shift().over(CASE),
         follows_work=(pl.col("kind").shift().over(CASE) == "work").fill_null(False),
     )
-    begins = ~_IS_VISIT | (pl.col("step") == 1)
+    begins = ~IS_VISIT | (pl.col("step") == 1)
     routes = _list_routes(main.filter(begins, ~is_ending), journey)
 
     def look_up_usual(key: pl.Expr, by: str, column: str) -> pl.Expr:

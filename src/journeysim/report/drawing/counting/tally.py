@@ -24,7 +24,12 @@ from journeysim.journey.checks.unscored_paths import find_notices
 from journeysim.journey.expected.routes import iter_rule_shares
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS
-from journeysim.report.drawing.counting.falls import add_earlier_cases, count_falls, has_scores_so_far
+from journeysim.report.drawing.counting.falls import (
+    ENDS_CASE,
+    add_earlier_cases,
+    count_falls,
+    has_scores_so_far,
+)
 from journeysim.report.drawing.counting.sample import CaseSample
 from journeysim.report.drawing.counting.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
 from journeysim.report.drawing.curve import Mood, classify_mean
@@ -48,7 +53,6 @@ _MIN_NAMED_SHARE = 0.1
 """A route has a say in the name of a delay if it takes this share of the delay's time."""
 _PART = ("part", "place")
 _UNUSED = ("customer_id", "staff_group", "staff_min", "cost")
-_ENDS = pl.col("case_outcome").is_not_null()
 _GIVING_UP = ("balked", "reneged")
 
 
@@ -217,7 +221,9 @@ def count_cases(
     if not seen & successes:
         successes |= {OTHER, *(name for name, kind in outcomes.items() if kind is None)}
     gives_up = pl.col("outcome").is_in(_GIVING_UP).fill_null(False).mean().over("case_outcome") > 0.5
-    given_up = {cause for table in tables for cause in table.filter(_ENDS, gives_up)["case_outcome"].unique()}
+    given_up = {
+        cause for table in tables for cause in table.filter(ENDS_CASE, gives_up)["case_outcome"].unique()
+    }
     return order, [
         _count_option(each, table, order, frozenset(successes), frozenset(given_up))
         for each, table in zip(samples, tables, strict=True)
@@ -276,11 +282,11 @@ def split_into_parts(ledger: pl.DataFrame, journey: Journey) -> pl.DataFrame:
     # feeling in a part only where a case ends between contacts, with bad news, or without service.
     is_away, moment = kind != "contact", pl.col("moment")
     ends_badly = has_bad_news | pl.col("outcome").is_in(UNSERVED_OUTCOME_NAMES)
-    is_felt = (_ENDS & is_away) | ((ends_badly | is_away) & blamed)
+    is_felt = (ENDS_CASE & is_away) | ((ends_badly | is_away) & blamed)
     felt = pl.when(is_felt).then(pl.min_horizontal(moment, score)).otherwise(moment)
     # A wait can only lower the previous feeling, and a part without a score keeps it.
     is_behind = pl.col("place").is_in([name for name, point in points.items() if point.lane == "back"])
-    is_wait, is_main = ((pl.col("part") != "step") | is_behind) & ~(_ENDS & is_away), ~pl.col("parallel")
+    is_wait, is_main = ((pl.col("part") != "step") | is_behind) & ~(ENDS_CASE & is_away), ~pl.col("parallel")
     before = _carry_forward(pl.when(~is_wait & is_main).then(moment)).fill_null(service)
     feeling, usual = pl.col("feeling"), pl.col("before").mean().over(_PART)
     lowered = pl.min_horizontal(moment, pl.col("before").fill_null(usual))
@@ -410,7 +416,7 @@ def _count_option(
     is_back = ~pl.struct("case", "place").is_first_distinct() & (pl.col("part") == "delay")
     table = table.with_columns(rank=rank, effort=effort, is_back=is_back)
     table = table.with_columns(furthest=pl.col("rank").max().over("case"))
-    ended, last, feeling = table.filter(_ENDS), pl.col("case_score"), pl.col("feeling")
+    ended, last, feeling = table.filter(ENDS_CASE), pl.col("case_score"), pl.col("feeling")
     finishes = pl.col("case_outcome").is_in(successes)
     stayed = pl.when(pl.col("case_outcome").ne_missing(WITHDRAWN)).then("minutes")
     is_bad_anyway = pl.col("score") + pl.col("effort") < SATISFIED_THRESHOLD
