@@ -46,6 +46,7 @@ labels:                           # shown with --lang zh; commands and data file
       Six contacts against one talk: 联系六次还是一次谈完
       Six contacts: 联系六次
       One long talk: 一次谈完
+      all_at_once: 当场办妥
     descriptions:
       Six contacts: 与现状相同。
       One long talk: 带齐全部材料，一次长谈办完。
