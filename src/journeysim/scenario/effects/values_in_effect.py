@@ -157,12 +157,9 @@ def split_changes(
     before: Option | None, after: Option, changes: Sequence[tuple[str, Any]]
 ) -> Iterator[ChangedSetting]:
     """Yield a setting for each change or, if it adjusts the entries of a mapping, for each entry."""
+    places = [split_branch(path) for path, _typed in changes]
     for path, typed in changes:
-        entries = (
-            split_path(other)[1]
-            for other, _value in changes
-            if other.startswith("branches.") and other.endswith(f".{path}")
-        )
+        entries = (entry for branch, keys in places if keys == split_path(path) for entry in branch)
         excepted = tuple(name for entry in entries for name in get_branch_maps(after, entry))
         setting = ChangedSetting(before, after, path, typed, excepted)
         if isinstance(typed, dict) and is_relative(path, typed) and not setting.is_new:

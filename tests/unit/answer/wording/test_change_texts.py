@@ -127,6 +127,12 @@ def test_closure_is_said_once_and_only_of_the_option_that_makes_it(changes, keys
     assert text.count("closed") == said.count("closed")
 
 
+def test_branch_keeps_a_shared_change_beside_one_whose_path_only_ends_alike():
+    changes = {"patience": "9 min", "branches.North.queues.desk.patience": "4 min"}
+    scenario = load(changes, market=MARKET, set={"patience": "20 min"})
+    assert describe_changes(scenario, scenario.options[1])[0].label == "patience: 20 min → 9 min"
+
+
 def test_card_shows_only_the_changes_of_the_drawn_branch():
     times = {
         f"branches.{name}.touchpoints.desk.service_time": f"{n} min"
