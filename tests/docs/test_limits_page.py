@@ -1,4 +1,4 @@
-"""Tests that the limits page matches the code and that error messages state the actual limits."""
+"""Tests of the pages of limits, and that error messages state the actual limits."""
 
 from __future__ import annotations
 
@@ -202,3 +202,25 @@ def test_first_error_states_the_actual_limit(tmp_path, change, message):
     )
     with pytest.raises(InputError, match=message):
         load_scenario(tmp_path / "s.yaml")
+
+
+def read_likeliest_limits(folder):
+    """Return the numbered items on the first screen of a page of the model's limits."""
+    page = (ROOT / "docs" / folder / "model-limits.md").read_text(encoding="utf-8")
+    opening = page.split("\n## ")[0]
+    assert len(opening.splitlines()) <= 25
+    assert "|" not in opening
+    return [" ".join(item.split()) for item in re.split(r"(?m)^\d\. ", opening)[1:]]
+
+
+def test_first_screen_gives_the_same_five_limits_in_both_languages():
+    def list_facts(item):
+        words = re.sub(r"\]\(.*?\)", "", item)
+        return re.findall(r"`.+?`|\d+%", words), re.findall(r"\]\((\.\./explanation/.+?)\)", item)
+
+    english, chinese = map(read_likeliest_limits, ("reference", "zh"))
+    assert len(english) == 5
+    for item in english + chinese:
+        assert re.fullmatch(r"\*\*.+\*\* .+", item), "state the limit in bold, and then what to do"
+        assert "](" in item, "link to the details"
+    assert list(map(list_facts, chinese)) == list(map(list_facts, english))
