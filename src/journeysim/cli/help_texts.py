@@ -41,8 +41,8 @@ Examples:
     ),
     "guide": (
         "Print a one-page guide to writing a map.",
-        """Print the manual's page "Write a map": three complete scenarios to copy (a branch, a journey of
-weeks and a phone queue), and further lines that maps often need.
+        """Print the manual's page "Write a map": four complete scenarios to copy (a branch, a journey of
+weeks, a phone queue and several branches), and further lines that maps often need.
 
 \b
 Examples:
