@@ -8,6 +8,7 @@ import pickle
 import random
 import re
 
+import networkx as nx
 import polars as pl
 import pytest
 import yaml
@@ -28,6 +29,12 @@ def branch():
 @pytest.fixture(scope="module")
 def run(branch):
     return branch.run(options=OPTIONS, days=2, **FEW)
+
+
+@pytest.fixture(scope="module")
+def market(branch):
+    town = {"customers": 900, "months": 12, "warm_up_months": 1}
+    return journeysim.run(journeysim.what_if(branch, OPTIONS, market=town), **FEW)
 
 
 def test_journey_runs_draws_and_returns_changed_copies(branch, run):
@@ -84,6 +91,63 @@ def test_months_sets_the_horizon_and_plot_shows_the_chain(branch, options):
 def test_other_guesses_get_a_hint(branch, run, guess, hint):
     with pytest.raises((AttributeError, TypeError, ValueError, journeysim.InputError), match=re.escape(hint)):
         eval(guess, {"branch": branch, "run": run, "journeysim": journeysim})
+
+
+def read_hint(guess, pattern, **names):
+    """Return the groups of a pattern in the error that a guess raises."""
+    with pytest.raises((AttributeError, TypeError, ValueError)) as caught:
+        eval(guess, names)
+    return re.search(pattern, str(caught.value)).groups()
+
+
+def test_hint_for_calling_the_summary_gives_the_table(run):
+    for result in (run, journeysim.VariantComparison("", "", {"a": run})):
+        (advised,) = read_hint("result.summary()", r"use (\S+) without parentheses", result=result)
+        assert eval(f"result{advised}")["mean"].equals(run.table("summary")["mean"])
+
+
+def test_summary_behaves_like_any_dataframe(run):
+    summary, plain = run.summary, pl.DataFrame(run.summary)
+    assert isinstance(summary, pl.DataFrame)
+    assert not callable(summary)
+    assert plain.equals(summary)
+    assert (repr(summary), summary._repr_html_()) == (repr(plain), plain._repr_html_())
+    assert b"journeysim" not in pickle.dumps(summary)
+    assert copy.deepcopy(summary).equals(plain)
+    main = journeysim.VariantComparison("", "", {"a": run}).table
+    assert main.join(summary, on="option").height == summary.join(main, on="option").height
+    with pytest.raises(AttributeError, match="'DataFrame' object has no attribute 'iloc'"):
+        _ = summary.iloc
+
+
+def test_hint_for_to_networkx_gives_the_graph_of_who_told_whom(market):
+    told = market.stories.filter(option="Today").drop_nulls("sender")
+    comparison = journeysim.VariantComparison("", "", {"a": market})
+    names = {"run": market, "comparison": comparison, "name": "a", "networkx": nx}
+    for guess in ("run.to_networkx()", "comparison.to_networkx()"):
+        graph, ties = read_hint(guess, "use (.+); who knows whom is in (.+)", **names)
+        assert set(eval(graph, names).edges) == set(zip(told["sender"], told["recipient"], strict=True))
+        assert eval(ties, names).equals(market.network)
+    assert told.height
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["kaplan_meier", "Kaplan-Meier", "survival"])
+def test_hint_for_a_survival_plot_gives_survival_curves(market, kind):
+    from lifelines import KaplanMeierFitter
+
+    pattern = r"use (plot\(.+?\)), .+ rows of (\S+), with the columns (\w+), (\w+) and (\w+)"
+    plot, table, *columns = read_hint(f"run.plot({kind!r})", pattern, run=market)
+    assert eval(f"market.{plot}").axes
+    rows = eval(table, {"run": market}).filter(option="Today")
+    duration, churned, entry = (rows[name].to_numpy() for name in columns)
+    assert 0 < KaplanMeierFitter().fit(duration, churned, entry=entry).predict(60) < 1
+
+
+def test_hint_for_a_survival_plot_follows_the_language(run):
+    for result in (run, journeysim.VariantComparison("", "", {"a": run})):
+        with pytest.raises(ValueError, match=r"请用 plot.+ run\.customers"):
+            result.plot("kaplan_meier", language="zh")
 
 
 def test_hints_leave_the_usual_protocols_intact(branch, run):

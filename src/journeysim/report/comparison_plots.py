@@ -48,7 +48,9 @@ def plot_comparison(
     option: str | None = None,
 ) -> Figure:
     """Plot the variants side by side; see `VariantComparison.plot`."""
-    if check_kind(kind, option) == "sweep":
+    with use_language(comparison.scenario.spoken(language)):
+        check_kind(kind, option)
+    if kind == "sweep":
         return plot_sweep(comparison, ax, language)
     with use_language(comparison.scenario.spoken(language)):
         if kind == "overview":
