@@ -29,6 +29,7 @@ from journeysim.scenario.resolved import RESULTS
 
 ROOT = Path(__file__).resolve().parents[1]
 FOLDER = ROOT / "notebooks"
+STYLE = FOLDER / "matplotlibrc"
 CELL_TIMEOUT_S = 600
 """Time limit for executing one cell, in seconds."""
 
@@ -57,8 +58,8 @@ def execute_notebook(path: Path, checks: str = "") -> Any:
     client = NotebookClient(notebook, timeout=CELL_TIMEOUT_S, kernel_name="python3", record_timing=False)
     client.extra_arguments = [f"--IPKernelApp.code_to_run={ONE_CORE}"]
     with tempfile.TemporaryDirectory() as folder:
-        for script in FOLDER.glob("*.py"):
-            shutil.copy(script, folder)
+        for file in (STYLE, *FOLDER.glob("*.py")):
+            shutil.copy(file, folder)
         client.execute(cwd=folder, env=os.environ | {"JOURNEYSIM_NO_REUSE": "1"})  # as in the tests
     notebook.cells.pop()
     # Warnings name the bundled files by their full paths, which differ between machines.

@@ -10,6 +10,7 @@ import sys
 import time
 from itertools import takewhile
 
+import matplotlib as mpl
 import nbformat
 import pytest
 import yaml
@@ -19,14 +20,17 @@ from tests.support.pages.explore_page import create_explorer
 
 import journeysim
 from journeysim.examples import list_shipped_names
+from journeysim.report.sheet import open_figure
+from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
 
 sys.path.insert(0, str(ROOT))
-from tools.notebooks import execute_notebook, extract_text_outputs, list_notebooks
+from tools.notebooks import STYLE, execute_notebook, extract_text_outputs, list_notebooks
 
 NOTEBOOKS = list_notebooks()
 WHOLE_MODEL = ROOT / "notebooks" / "13-the-whole-model.ipynb"
 MAX_BYTES = 400_000
 MAX_PIXELS = 1400
+IS_STYLED = "import matplotlib; assert matplotlib.rcParams['axes.titleweight'] == 'bold'"
 PAGE = (ROOT / "docs" / "examples.md").read_text(encoding="utf-8")
 
 each = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
@@ -66,7 +70,7 @@ LONG = {
     ],
 )
 def test_claims_hold_and_saved_outputs_match_a_fresh_run(path):
-    fresh = execute_notebook(path, CLAIMS.get(path.stem, ""))
+    fresh = execute_notebook(path, CLAIMS.get(path.stem, "") + IS_STYLED)
     assert printed_lines(fresh) == printed_lines(stored(path)), "run: python tools/notebooks.py"
 
 
@@ -178,6 +182,28 @@ def test_notebook_uses_only_public_names(path):
         node.attr for node in ast.walk(tree) if isinstance(node, ast.Attribute) and node.attr[0] == "_"
     ]
     assert private == []
+
+
+def test_style_file_repeats_the_style_of_journeysims_figures():
+    style = dict(mpl.rc_params_from_file(STYLE, fail_on_error=True, use_default_template=False))
+    colours = style.pop("axes.prop_cycle").by_key()["color"]
+    assert colours == [BASELINE_COLOUR, OPTION_COLOUR, *SEVERAL_OPTION_COLOURS]
+    with open_figure("Title", 3.2) as figure:
+        (title,) = figure.texts
+        own = {key: mpl.rcParams[key] for key in style} | {
+            "font.family": mpl.rcParams["font.family"][:1],
+            "figure.figsize": list(figure.get_size_inches()),
+            "figure.constrained_layout.use": figure.get_constrained_layout(),
+            "axes.titlesize": title.get_fontsize(),
+            "axes.titleweight": title.get_fontweight(),
+        }
+    assert style == own
+
+
+@each
+def test_notebook_sets_no_style_of_its_own(path):
+    code = "\n".join(cell.source for cell in code_cells(stored(path)))
+    assert not re.search(r"plt\.(rc|style)|quiet_style|color=\"(?!C\d)", code)
 
 
 @each

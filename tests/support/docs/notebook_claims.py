@@ -34,6 +34,10 @@ assert bad.versus_baseline["satisfied_fraction"].difference.high < 0  # still lo
 assert change["real"]
 assert echo["high"] < 0
 assert 0.003 < bad_month["Today"]["retained_fraction"] - bad_month["Bad month"]["retained_fraction"] < 0.005
+gaps = kept["difference"]
+assert gaps[1] == 0
+assert (gaps.diff()[2:] < 0).all()
+assert round(gaps[-1], -1) == -50
 assert round(change["difference"], -1) == -70
 to_waiting = dict(pair.filter(name="waiting", metric_name="lost", month=0).select("option", "mean").rows())
 assert round(to_waiting["Bad month"] - to_waiting["Today"], -1) == 40
@@ -44,6 +48,8 @@ assert 1.8 < ratio[3] < 2.3
 assert ratio[3] > ratio[6] > 1.1 > ratio[12]
 """,
     "04-a-what-if": """
+before, after = found["Today"], found["Fifth teller at lunch"]
+assert after["told_bad"] < before["told_bad"] and after["told_good"] > before["told_good"]
 assert fall["Fifth teller"] < fall["Both"] < fall["Fifth teller"] + fall["Open window"]
 busy = {name: group["utilisation"].mean for name, group in today.options[0].by("staff").items()}
 assert busy["machines"] < 0.5 < busy["tellers"]
@@ -112,12 +118,18 @@ assert video["echo chamber"] < 1
 assert reached["echo chamber"] < 0.1 * reached["cascade"]
 assert {each.recommendation["option"] for each in models.runs.values()} == {"Lunch teller", "Video"}
 assert "too close" in models.write_answer()
+assert set(graph.edges) == set(zip(told["sender"], told["recipient"]))
+assert loudest > 0.3
+assert nx.is_branching(forest)
+assert len(reach) < len(viewers) / 2
+assert reach[root] > 0.9 * first.height
 """,
     "09-cohorts-and-lifetime-value": """
-curves = {option: estimate_survival(spells) for option, spells in joiners.groupby("option", observed=True)}
-recorded = np.interp(curves["Today"].loc[:30].index, fit.survival["tenure_months"], fit.survival["observed"])
-assert (curves["Today"].loc[:30] - recorded).abs().max() < 0.05
-assert 0.055 < curves["Onboarding"][12] - curves["Today"][12] < 0.085
+assert gaps["Records"].abs().max() < 5
+assert 5.5 < gaps["Onboarding"][12] < 8.5
+assert 0 < gaps["Onboarding"][30] < gaps["Onboarding"][12]
+assert (round(kept["difference"].max()), round(kept["difference"][-1])) == (11, 5)
+assert run["Today"]["retained_fraction"] > 0.75
 worth = value.pivot_table("value", index="name", columns="option")
 assert round(worth["Today"]["affluent"], -3) == 18_000
 assert round(worth["Today"]["retail"], -2) == 3_500
@@ -127,6 +139,8 @@ assert npv.loc["Onboarding", "positive_in"] == 2
     "10-sliders": """
 assert result.what_if.branch.unhappy > result.today.branch.unhappy
 assert result.effect.customers.mean / 2 < result.effect.word_of_mouth.mean < 0
+assert gap == sorted(gap, reverse=True)
+assert result.effect.customers.mean < gap[-1] < 0
 """,
     "11-from-records-to-an-npv": """
 import re
