@@ -30,13 +30,14 @@ _VISITS_PER_CASE_DAY = 1_000
 _MIN_REPLICATIONS = 4
 """Number of replications from which options are compared by replication, even if the run has more."""
 _MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
+_TYPICAL_METRICS = ("wait_mean_min", "good_visits_fraction")
 _BATCHES = 8
 """Number of periods into which a small sample is divided, so that options can be compared."""
 
 
 @dataclass(frozen=True)
 class CaseSample:
-    """The ledger of one option's first replications or, in a market, of the first months of the first."""
+    """The ledger of one option's first replications or, in a market, of a typical one's first months."""
 
     option: Option  # with the map of the largest branch
     ledger: pl.DataFrame  # see `build_ledger_table`; also has ``replication`` and ``batch``
@@ -125,8 +126,9 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         if months:
             affordable = max(_MIN_MONTHS, int(months * _MAX_MARKET_VISITS / visits))
             count, months = 1, min(months, _MAX_MONTHS, affordable)
+        replications = [_find_typical_replication(run)] if months else range(count)
         excerpt = Excerpt(tuple(each.name for each in options), months)
-        ledgers, is_reproduced = _replay_ledgers(run, excerpt, count)
+        ledgers, is_reproduced = _replay_ledgers(run, excerpt, replications)
     batch, batches = pl.col("replication"), count
     if count < min(scenario.replications, _MIN_REPLICATIONS) or (count == 1 and run.recorded_days):
         # The day on which a case begins is the same in all options.
@@ -142,7 +144,23 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         yield CaseSample(largest, ledger.with_columns(batch=batch), batches, count, months, is_reproduced)
 
 
-def _replay_ledgers(run: Run, excerpt: Excerpt, replications: int) -> tuple[list[pl.DataFrame], bool]:
+def _find_typical_replication(run: Run) -> int:
+    """Return the market's replication that is nearest to the baseline's mean wait and satisfaction.
+
+    Each has its own demand and service times, so another one could have half the run's waits.
+    """
+    rows = run.metrics.filter(
+        pl.col("metric").is_in(_TYPICAL_METRICS), option=run.scenario.baseline, scope="all", month=0
+    )
+    value = pl.col("value").fill_nan(None)
+    distance = ((value - value.mean()) ** 2 / value.var()).fill_nan(0).over("metric")
+    distances = rows.with_columns(distance=distance).group_by("replication").agg(pl.sum("distance").round(6))
+    return int(next(iter(distances.sort("distance", "replication")["replication"]), 0))
+
+
+def _replay_ledgers(
+    run: Run, excerpt: Excerpt, replications: Sequence[int]
+) -> tuple[list[pl.DataFrame], bool]:
     """Return each option's ledger of the largest branch, and whether the replay reproduced the run."""
     received: list[Records] = []
     execution = Execution(jobs=1, reuse=Reuse.unless_disabled(run.folder, is_wanted=run.folder is not None))
@@ -151,7 +169,7 @@ def _replay_ledgers(run: Run, excerpt: Excerpt, replications: int) -> tuple[list
         None,
         received.append,
         execution,
-        replications=range(replications),
+        replications=replications,
         may_differ=True,
         excerpt=excerpt,
     )

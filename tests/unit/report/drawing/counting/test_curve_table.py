@@ -13,6 +13,8 @@ from journeysim.cli.texts.tables import TableRequest
 from journeysim.errors import InputError
 from journeysim.report import curve_table, export, notebook_html
 from journeysim.report.drawing.counting import sample
+from journeysim.report.drawing.counting.figures import measure_journey
+from journeysim.report.drawing.counting.tally import Part
 from journeysim.report.drawing.slide import build_slide, can_draw_slide
 
 pytestmark = [
@@ -103,3 +105,15 @@ def test_one_replay_serves_all_options_of_a_market(monkeypatch):
     monkeypatch.setattr(sample, "replay_records", lambda *a, **k: replays.append(replay(*a, **k)))
     assert set(run.table(NAME)["option"]) == {"Today", "Quick"}
     assert len(replays) == 1
+
+
+def test_a_markets_picture_has_the_runs_wait_where_needs_share_a_queue():
+    """Both needs wait alike, so the need's wait is the step's, whichever demand a replication has drawn."""
+    journey = MAP | {"arrivals": "30 per hour", "staff": {"clerks": 2}}
+    journey["touchpoints"] = MAP["touchpoints"] | {"desk": {"served_by": "clerks", "service_time": "3 min"}}
+    market = {"customers": 6000, "months": 3, "warm_up_months": 1}
+    done = journeysim.run(journeysim.what_if(journey, {"Today": {}}, market=market), seed=7, jobs=1)
+    waits = done.metrics.filter(scope="touchpoint", name="desk", metric="wait_mean_min", month=0)["value"]
+    assert waits[0] != pytest.approx(waits.mean(), rel=0.25)
+    (tally,) = measure_journey(done, done.scenario.options, None, "passport").tallies
+    assert tally.parts[Part("queue", "desk")].duration_min.value == pytest.approx(waits.mean(), rel=0.12)
