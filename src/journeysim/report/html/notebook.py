@@ -52,7 +52,7 @@ from journeysim.utils.units import WEEKDAYS, format_time
 
 _MAX_ROWS = 30
 _MAX_TEXT_LENGTH = 240
-_PICTURE_COLOURS = 64
+_PICTURE_COLOURS = 128
 """The size of the journey picture's palette, which keeps saved notebooks small."""
 
 _LEFT_STYLE = "text-align:left;vertical-align:top"
@@ -177,7 +177,8 @@ def _encode_small_png(figure: Figure) -> str:
     with use_default_style():
         picture = Image.open(BytesIO(_render_png(figure))).convert("RGB")
     file = BytesIO()
-    reduced = picture.quantize(_PICTURE_COLOURS, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
+    # Without k-means, large pale areas would take the tint of a rare neighbour.
+    reduced = picture.quantize(_PICTURE_COLOURS, Image.Quantize.MAXCOVERAGE, kmeans=1)
     reduced.save(file, "PNG", optimize=True)
     return f"data:image/png;base64,{b64encode(file.getvalue()).decode('ascii')}"
 
