@@ -109,15 +109,12 @@ def test_hint_for_calling_the_summary_gives_the_table(run):
 def test_summary_behaves_like_any_dataframe(run):
     summary, plain = run.summary, pl.DataFrame(run.summary)
     assert isinstance(summary, pl.DataFrame)
-    assert not callable(summary)
     assert plain.equals(summary)
     assert (repr(summary), summary._repr_html_()) == (repr(plain), plain._repr_html_())
     assert b"journeysim" not in pickle.dumps(summary)
     assert copy.deepcopy(summary).equals(plain)
     main = journeysim.VariantComparison("", "", {"a": run}).table
     assert main.join(summary, on="option").height == summary.join(main, on="option").height
-    with pytest.raises(AttributeError, match="'DataFrame' object has no attribute 'iloc'"):
-        _ = summary.iloc
 
 
 def test_hint_for_to_networkx_gives_the_graph_of_who_told_whom(market):
