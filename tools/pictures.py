@@ -11,6 +11,7 @@ import os
 import re
 import runpy
 import shutil
+import subprocess
 import sys
 import tempfile
 import threading
@@ -233,6 +234,15 @@ def draw_sketches() -> None:
             save_drawing(build_drawing_content(journey, None), PICTURES / name)
 
 
+def draw_slides() -> None:
+    """Draw the slide that opens the English and the Chinese README, with the command that they give."""
+    command = [sys.executable, "-m", "journeysim", "draw", "open-an-account", "--slide"]
+    for language, suffix in LANGUAGE_SUFFIXES.items():
+        slide = ROOT / "build" / f"open-an-account{suffix}.png"
+        subprocess.run([*command, "--lang", language, "-o", slide], check=True)
+        save_screenshot(slide.read_bytes(), PICTURES / slide.name)
+
+
 def draw_persona_maps() -> None:
     """Draw the persona map of the main example for the guides, in English and Chinese."""
     result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml"), steps=False)
@@ -342,6 +352,7 @@ GROUPS: dict[str, Callable[[], None]] = {
     "windows": draw_windows,
     "explore": draw_explore,
     "blueprint": draw_city_branch,
+    "slide": draw_slides,
     "journey": draw_persona_maps,
     "chain": draw_chains,
     "tellers": partial(draw_example, "how-many-tellers", "sweep", "how-many-tellers"),
