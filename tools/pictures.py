@@ -154,7 +154,9 @@ def draw_animations() -> None:
 def draw_windows() -> None:
     """Render the Windows menu and an answer as console screenshots, in English and Chinese."""
     style = "margin: 0; padding: 14px 18px; background: #0c0c0c; color: #f2f2f2; width: max-content"
-    font = 'font: 14px/1.35 "Noto Sans Mono CJK SC"'
+    font = 'font: 14px/19px "Noto Sans Mono CJK SC"'
+    # The tables allow one cell for a curly quotation mark, which this font draws two cells wide.
+    one_cell = r"<span style='display: inline-block; width: 7px; font: 14px/1 DejaVu Sans'>\g<0></span>"
     with open_browser() as browser:
         page = browser.new_page(viewport={"width": 1000, "height": 800})
         for name, language, suffix in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
@@ -164,7 +166,8 @@ def draw_windows() -> None:
             os.environ["JOURNEYSIM_LANG"] = language
             menu = runpy.run_path(str(ROOT / "tools" / "windows" / "start" / "menu.py"))["CHOICES"]
             for window, text in (("start", menu), ("answer", answer)):
-                page.set_content(f"<pre style='{style}; {font}'>{escape(text)}</pre>")
+                cells = re.sub("[“”]", one_cell, escape(text))
+                page.set_content(f"<pre style='{style}; {font}'>{cells}</pre>")
                 save_screenshot(page.locator("pre").screenshot(), PICTURES / f"windows-{window}{suffix}.png")
 
 
@@ -302,13 +305,13 @@ def draw_lessons() -> None:
     page_file.write_text(document.render_html(), encoding="utf-8")
     (PICTURES / "lessons").mkdir(exist_ok=True)
     with open_browser() as browser:
-        view = browser.new_context(
-            viewport={"width": 1280, "height": 720}, device_scale_factor=0.75, reduced_motion="reduce"
-        )
-        tab = view.new_page()
-        tab.goto(page_file.as_uri())
-        tab.evaluate("journeysim.ready")
         for language, suffix in LANGUAGE_SUFFIXES.items():
+            # A page remembers the room's votes, so each language gets its own.
+            tab = browser.new_page(
+                viewport={"width": 1280, "height": 720}, device_scale_factor=0.75, reduced_motion="reduce"
+            )
+            tab.goto(page_file.as_uri())
+            tab.evaluate("journeysim.ready")
             take_lesson_screenshots(tab, language, suffix)
 
 
