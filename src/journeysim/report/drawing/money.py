@@ -12,15 +12,20 @@ from journeysim.language import _
 
 
 def describe_money(run: Run, as_is: str, to_be: str) -> str:
-    """State what to-be costs against as-is and, with a market, its NPV with the range."""
+    """State what to-be costs or earns net against as-is and, with a market, its NPV with the range."""
     ranking = rank_rows(run)
     card = ranking.card
     before, after = (next(each for each in card.options if each.name == name) for name in (as_is, to_be))
     others = [(sign, each) for sign, each in ((1, after), (-1, before)) if each is not card.baseline]
     running = sum(sign * ranking.accounts[each.name].running_cost for sign, each in others)
     once = sum(sign * card.compute_one_off_cost(each) for sign, each in others)
+    net = sum(sign * ranking.accounts[each.name].net_gain for sign, each in others)
+    has_npv = card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others)
     clauses = []
-    if running:
+    if net and not has_npv and any(ranking.accounts[each.name].income for _sign, each in others):
+        text = _("earns {amount} more a year") if net > 0 else _("makes a net loss of {amount} a year")
+        clauses.append(text.format(amount=format_sum(ranking, net)))
+    elif running:
         text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
         clauses.append(text.format(amount=format_sum(ranking, running), period=_("a year")))
     if once:
@@ -33,7 +38,7 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
     if value := sum(sign * ranking.accounts[each.name].one_off_value for sign, each in others):
         text = _("gains {amount} once") if value > 0 else _("loses {amount} once")
         clauses.append(text.format(amount=format_sum(ranking, value)))
-    if card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others):
+    if has_npv:
         npv = round_npv(card, after, before).total
         text = _("3-year NPV {amount}").format(amount=format_sum(ranking, npv.mean, is_signed=True))
         if npv.low != npv.high:
