@@ -30,7 +30,7 @@ _VISITS_PER_CASE_DAY = 1_000
 _MIN_REPLICATIONS = 4
 """Number of replications from which options are compared by replication, even if the run has more."""
 _MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
-_TYPICAL_METRICS = ("wait_mean_min", "good_visits_fraction")
+_TYPICAL_METRICS = ("wait_mean_min", "service_mean_min", "good_visits_fraction")
 _BATCHES = 8
 """Number of periods into which a small sample is divided, so that options can be compared."""
 
@@ -145,7 +145,7 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
 
 
 def _find_typical_replication(run: Run) -> int:
-    """Return the market's replication that is nearest to the baseline's mean wait and satisfaction.
+    """Return the market's replication that is nearest to the baseline's mean times and satisfaction.
 
     Each has its own demand and service times, so another one could have half the run's waits.
     """
