@@ -73,7 +73,14 @@ def inherit_shared_changes(base: Mapping[str, Any], own: Mapping[str, Any]) -> d
         for path, value in changes.items()
         if path in inherited and not is_overridden(Patch(path, inherited[path]), [Patch(path, value)])
     }
-    if not adjusting:
+    adds_to_schedule = any(
+        isinstance((inherited | changes).get(path), dict)
+        for path in inherited.keys() & get_entries(own, "add")
+    )
+    if not adjusting and not adds_to_schedule:
         return {}
     merged = inherited | {path: value for path, value in changes.items() if path not in adjusting}
-    return write_shared_changes([*list_shared_changes({**base, "set": merged}), *adjusting.items()])
+    keys = write_shared_changes([*list_shared_changes({**base, "set": merged}), *adjusting.items()])
+    if adds_to_schedule:  # `add` joins only a single value under `set`, so a schedule must come before both
+        return {"set_before": [*keys["set_before"], keys["set"]], "set": {}}
+    return keys

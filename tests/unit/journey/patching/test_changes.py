@@ -40,6 +40,17 @@ def test_an_amount_is_added_also_in_the_saved_scenario(option, path, value):
         assert get_nested(each.options[1].journey.document.data, path.split(".")) == value
 
 
+def test_an_amount_is_added_to_a_schedule_that_an_extended_scenario_sets(tmp_path):
+    (tmp_path / "parent.yaml").write_text(small_scenario("set: {arrivals.per_hour: {09:00: 8, 09:30: 16}}"))
+    (tmp_path / "heir.yaml").write_text(
+        "{scenario: Heir, extends: parent.yaml, add: {arrivals.per_hour: -1}}"
+    )
+    scenario = journeysim.load_scenario(tmp_path / "heir.yaml")
+    for each in (scenario, parse_scenario(format_saved_scenario(scenario.resolved))):
+        rates = each.baseline_option.journey.document.data["arrivals"]["per_hour"]
+        assert list(rates.values()) == [7, 15]
+
+
 def test_amounts_work_for_all_options_in_variants_and_in_python():
     scenario = parse_scenario(
         small_scenario("add: {staff.tellers.count: 1}\nvariants: {A: {}, B: {add: {arrivals.per_hour: 2}}}")
