@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -13,9 +14,11 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day
 from journeysim.journey.checks.open_cases import count_days_to_fill
 from journeysim.journey.checks.outcomes import can_lapse
+from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.expected.workload import compute_work_by_touchpoint, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
+from journeysim.journey.schema.touchpoints import RoutingRule
 from journeysim.scenario.calendar.special_days import list_dated_terms
 from journeysim.scenario.calendar.year import (
     LOG_YEAR_WEEKS,
@@ -34,7 +37,7 @@ from journeysim.scenario.changes.shared_changes import list_shared_changes
 from journeysim.scenario.questions.parsing import read_questions
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import TICKS_PER_MINUTE, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
 
 _DailyAmount = Callable[[date], float]
 
@@ -247,6 +250,9 @@ def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, ea
     slight_share, peak_tolerance = (0.0, _TOLERANCE) if is_tight else (_SLIGHT_EXCESS, _SLIGHT_PEAK)
     arrivals = partial(_count_arrivals, journey)
     yield acting.misses_peak(arrivals, peak_tolerance) or acting.misses_excess(arrivals, slight_share)
+    if is_tight and acting is not whole:  # a few days also depend on who returns on them
+        for delay in _list_fixed_delays(journey):
+            yield acting.misses_mean(partial(_count_arrivals, journey, earlier_by=delay))
     for point in points:
         load = _make_load_lookup(journey, journey.lines_of(point))
         yield acting.misses_mean(load) if is_light else acting.misses_excess(load, slight_share)
@@ -278,8 +284,15 @@ def _estimate_busy_share(journey: Journey, queues: Sequence[str], *days: date) -
     return minutes * TICKS_PER_MINUTE / ticks if ticks else np.inf
 
 
-def _count_arrivals(journey: Journey, day: date) -> float:
-    plan = plan_day(journey, day)
+def _list_fixed_delays(journey: Journey) -> set[timedelta]:
+    """Return the calendar days after which all of a day's customers on some route come back together."""
+    rules = (rule for _loc, rule in journey.parts_of(RoutingRule) if not rule.in_working_days)
+    minutes = (get_delay(rule).constant or 0.0 for rule in rules)
+    return {timedelta(math.ceil(each / MINUTES_PER_DAY)) for each in minutes if each >= MINUTES_PER_DAY}
+
+
+def _count_arrivals(journey: Journey, day: date, earlier_by: timedelta = timedelta()) -> float:
+    plan = plan_day(journey, day - earlier_by)
     return float(plan.cumulative_arrivals[1][-1]) if plan else 0.0
 
 

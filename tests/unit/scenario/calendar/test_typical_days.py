@@ -139,3 +139,24 @@ def test_missed_dates_can_be_reached_by_a_year_or_a_later_start():
 def test_best_wait_in_an_options_own_month_is_limited():
     selected = best(load("", HELP, IN_DECEMBER), metric="wait_mean_min", jobs=1)
     assert LIMIT in " ".join(str(selected).split())
+
+
+@pytest.mark.parametrize(("delay", "is_untypical"), [("14 days", True), ("7 days", False)])
+def test_a_busy_date_is_untypical_if_a_holiday_keeps_its_returns_away(delay, is_untypical):
+    """The peak falls on 17 January 2028, two weeks after a holiday."""
+    text = f"""
+    scenario: Peak
+    start_date: 2028-01-03
+    journey:
+      journey: Branch
+      country: GB
+      hours: {{mon-fri: 09:00-13:00, holiday: closed}}
+      arrivals: 7 per hour
+      staff: {{tellers: 2}}
+      outcomes: {{signed: {{kind: success, value: 100}}}}
+      touchpoints:
+        counter: {{served_by: tellers, service_time: 12 min, next: {{to: sign, after: {delay}}}}}
+        sign: {{served_by: tellers, service_time: 1 min, outcome: signed}}
+    options: {{Today: {{}}, Plan: {{arrivals.day_factor: {{15th or after: 2}}}}}}
+    """
+    assert has_untypical_days(parse_scenario(text)) is is_untypical
