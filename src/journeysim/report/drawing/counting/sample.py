@@ -30,6 +30,7 @@ _VISITS_PER_CASE_DAY = 1_000
 _MIN_REPLICATIONS = 4
 """Number of replications from which options are compared by replication, even if the run has more."""
 _MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
+_MAX_PERIOD_VISITS = 500_000
 _TYPICAL_METRICS = ("wait_mean_min", "service_mean_min", "good_visits_fraction")
 _BATCHES = 8
 """Number of periods into which a small sample is divided, so that options can be compared."""
@@ -124,8 +125,7 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         is_reproduced = True
     else:
         if months:
-            affordable = max(_MIN_MONTHS, int(months * _MAX_MARKET_VISITS / visits))
-            count, months = 1, min(months, _MAX_MONTHS, affordable)
+            count, months = 1, _count_sampled_months(scenario, months, visits)
         replications = [_find_typical_replication(run)] if months else range(count)
         excerpt = Excerpt(tuple(each.name for each in options), months)
         ledgers, is_reproduced = _replay_ledgers(run, excerpt, replications)
@@ -136,12 +136,24 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         span = baseline.days[max(int(days) - 1, 0)].number - baseline.days[0].number + 1
         batches = min(_BATCHES, span)
         batch = (pl.col("day") * batches // span).clip(0, batches - 1)
-        branches = (get_drawn_branch(scenario, each) for each in scenario.options)
-        if any(each and each.period for each in branches):
+        if _has_period(scenario):
             batch = pl.col("day") % batches  # a temporary change within one batch would pass for noise
     for option, ledger in zip(options, ledgers, strict=True):
         largest = select_largest_branch(scenario, option)
         yield CaseSample(largest, ledger.with_columns(batch=batch), batches, count, months, is_reproduced)
+
+
+def _has_period(scenario: Scenario) -> bool:
+    branches = (get_drawn_branch(scenario, each) for each in scenario.options)
+    return any(each and each.period for each in branches)
+
+
+def _count_sampled_months(scenario: Scenario, months: int, visits: float) -> int:
+    """Return how many of a market's months to replay. With a period, the first cannot stand for the rest."""
+    most_months, most_visits = (
+        (months, _MAX_PERIOD_VISITS) if _has_period(scenario) else (_MAX_MONTHS, _MAX_MARKET_VISITS)
+    )
+    return min(months, most_months, max(_MIN_MONTHS, int(months * most_visits / visits)))
 
 
 def _find_typical_replication(run: Run) -> int:

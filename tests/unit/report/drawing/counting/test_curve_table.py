@@ -117,3 +117,12 @@ def test_a_markets_picture_has_the_runs_wait_where_needs_share_a_queue():
     assert waits[0] != pytest.approx(waits.mean(), rel=0.25)
     (tally,) = measure_journey(done, done.scenario.options, None, "passport").tallies
     assert tally.parts[Part("queue", "desk")].duration_min.value == pytest.approx(waits.mean(), rel=0.12)
+
+
+def test_a_markets_picture_reaches_an_option_that_starts_late():
+    late = {"set": QUICK, "period": {"from": "2028-01-01"}}
+    market = {"customers": 1500, "months": 16, "warm_up_months": 1}
+    done = simulate({"Today": {}, "Late": late}, MAP | {"arrivals": "2 per hour"}, market=market)
+    tallies = measure_journey(done, done.scenario.options, None, "passport").tallies
+    today, later = (each.parts[Part("queue", "desk")].duration_min.value for each in tallies)
+    assert later / today == pytest.approx(12 / 16, abs=0.05)
