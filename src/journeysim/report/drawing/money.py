@@ -7,6 +7,7 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.clauses import format_sum
 from journeysim.answer.short.money_rows import format_npv_range
+from journeysim.answer.short.verdict import word_net_gain
 from journeysim.answer.wording.figures import format_range_heading
 from journeysim.language import _
 
@@ -22,8 +23,9 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
     net = sum(sign * ranking.accounts[each.name].net_gain for sign, each in others)
     has_npv = card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others)
     clauses = []
-    if net and not has_npv and any(ranking.accounts[each.name].income for _sign, each in others):
-        text = _("earns {amount} more a year") if net > 0 else _("makes a net loss of {amount} a year")
+    accounts = [ranking.accounts[each.name] for _sign, each in others]
+    if net and not has_npv and any(each.income for each in accounts):
+        text = word_net_gain(net, is_unclear=any(each.is_net_unclear for each in accounts))
         clauses.append(text.format(amount=format_sum(ranking, net)))
     elif running:
         text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")

@@ -15,3 +15,23 @@ def test_an_option_that_pays_for_itself_is_not_shown_by_its_cost_alone():
     assert yearly in read_verdict(run)
     loss = yearly.replace("earns", "makes a net loss of").replace(" more", "")
     assert describe_money(run, "Decide in a week", "Today").startswith(loss)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("cost", "verb"), [(10_000, "earns"), (48_000, "may")])
+def test_a_net_gain_that_chance_could_reverse_is_hedged_in_both(cost, verb):
+    journey = {
+        "journey": "Branch",
+        "currency": "EUR",
+        "arrivals": "9 per hour",
+        "patience": "12-35 min",
+        "outcomes": {"done": {"kind": "success", "value": 75}},
+        "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min", "outcome": "done"}},
+    }
+    options = {"Today": {}, "Two": {"set": {"staff.tellers": 2}, "cost_per_year": cost}}
+    run = journeysim.run(journey | {"staff": {"tellers": 1}}, options=options, replications=6, jobs=1)
+    yearly = describe_money(run, "Today", "Two")
+    assert yearly.startswith(verb)
+    assert yearly in read_verdict(run)
+    (row,) = (each for each in run.recommendation["rows"] if each["metric"] == "net_gain_per_year")
+    assert row["cells"][1]["text"].endswith("?") is (verb == "may")
