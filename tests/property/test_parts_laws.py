@@ -161,3 +161,7 @@ def test_a_changed_day_misses_a_target_by_day_although_the_baseline_pools_it(arr
     ):
         run = simulate(journey, options={"Today": {}, "Less": change})
         assert re.search(rf'"Less" misses the target .{{,20}} on {day}', write_answer(run, target))
+        assert "judged together" not in write_answer(run, target)
+    for counts in ({"mon-thu": 4, "fri": 1}, {"mon-wed": 3, "thu": 4, "fri": 1}):
+        run = simulate(journey, options={"Today": {}, "Uneven": {"staff.tellers.count": counts}})
+        assert 'with "Uneven" are judged together' in write_answer(run, "wait by day at most 6 min")

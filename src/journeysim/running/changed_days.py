@@ -51,6 +51,17 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
     return by_option
 
 
+def has_pooled_days(scenario: Scenario, option: Option) -> bool:
+    """Return whether an option makes days differ that are alike in the baseline and share their results."""
+    baseline, changed = scenario.baseline_option, find_changed_days(scenario).get(option.name)
+    dates = {day.date for day in baseline.days} & {day.date for day in option.days}
+    for before, after in _pair_maps(option, baseline):
+        pools = {day: (plan_day(before, day), bool(changed and day in changed.dates)) for day in dates}
+        if len({(pool, plan_day(after, day)) for day, pool in pools.items()}) > len({*pools.values()}):
+            return True
+    return False
+
+
 def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
     """Map each date to the labels of all proposed changes that apply on it.
 
@@ -72,14 +83,19 @@ def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date
     ]
     if periods:
         return frozenset(day for day in dates if any(day in period for period in periods))
-    maps = [(baseline_branch.journey, branch.journey) for baseline_branch, branch in branches]
     return frozenset(
         day
-        for before, after in maps or [(baseline.journey, option.journey)]
-        if before is not after
+        for before, after in _pair_maps(option, baseline)
         for day in dates
         if plan_day(before, day) != plan_day(after, day)
     )
+
+
+def _pair_maps(option: Option, baseline: Option) -> list[tuple[Journey, Journey]]:
+    """Return the baseline's and the option's map of each branch that the option changes."""
+    maps = [(before.journey, after.journey) for before, after in option.branches_beside(baseline)]
+    pairs = maps or [(baseline.journey, option.journey)]
+    return [(before, after) for before, after in pairs if before is not after]
 
 
 def name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
