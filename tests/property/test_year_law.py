@@ -222,8 +222,9 @@ def read_yearly_figures(data):
 def test_an_unrelated_line_changes_no_yearly_figure(number):
     data = draw_weekly_scenario(f"{SEED}/{number}")
     name, line = [*UNRELATED_LINES.items()][number % len(UNRELATED_LINES)]
-    if "hours" in (changes := data["options"]["Plan"]["set"]):  # which would replace a line about the hours
-        changes |= {f"hours.{days}": hours for days, hours in changes.pop("hours").items()}
+    changes = data["options"]["Plan"]["set"]
+    for path in ("hours", "arrivals.day_factor"):  # set as a whole, either would replace the line
+        changes |= {f"{path}.{days}": value for days, value in changes.pop(path, {}).items()}
     # Both runs have the same customers, so chance plays no part.
     before, after = read_yearly_figures(data), read_yearly_figures(data | line)
     assert after == pytest.approx(before, rel=0.02 + OWN_SHARE, abs=1), (name, to_yaml(data))
