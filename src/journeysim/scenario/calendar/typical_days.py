@@ -240,12 +240,23 @@ def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator
     earns = has_income(option) or has_income(baseline)
     for journey in (before, after):
         yield from _check_demand(journey, acting, whole, earns=earns)
+    for queues in _list_queues(before) & _list_queues(after) if earns else ():
+        if not _is_lightly_loaded(before, queues, whole):
+            yield acting.misses_mean(partial(_compute_extra_load, before, after, queues))
+
+
+def _list_queues(journey: Journey) -> set[tuple[str, ...]]:
+    return {journey.lines_of(each) for each in journey.touchpoints.values() if each.queue}
+
+
+def _compute_extra_load(before: Journey, after: Journey, queues: tuple[str, ...], day: date) -> float:
+    return _make_load_lookup(after, queues)(day) - _make_load_lookup(before, queues)(day)
 
 
 def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, earns: bool) -> Iterator[bool]:
     """Yield the checks of one map's arrivals and of the load on its staff."""
     points = [each for each in journey.touchpoints.values() if each.queue]
-    is_light = all(_is_lightly_loaded(journey, journey.lines_of(each), whole) for each in points)
+    is_light = all(_is_lightly_loaded(journey, queues, whole) for queues in _list_queues(journey))
     is_tight = earns and not is_light  # busy staff can lose income on a few days alone
     slight_share, peak_tolerance = (0.0, _TOLERANCE) if is_tight else (_SLIGHT_EXCESS, _SLIGHT_PEAK)
     arrivals = partial(_count_arrivals, journey)

@@ -160,3 +160,21 @@ def test_a_busy_date_is_untypical_if_a_holiday_keeps_its_returns_away(delay, is_
     options: {{Today: {{}}, Plan: {{arrivals.day_factor: {{15th or after: 2}}}}}}
     """
     assert has_untypical_days(parse_scenario(text)) is is_untypical
+
+
+@pytest.mark.parametrize(("days", "is_untypical"), [("mon", False), ("2027-01-11..2027-01-12", True)])
+def test_dated_help_that_brings_the_income_is_not_hidden_by_a_lasting_cost(days, is_untypical):
+    text = f"""
+    scenario: Help
+    journey:
+      journey: Branch
+      arrivals: 8 per hour
+      staff: {{tellers: {{count: 2, cost_per_hour: 30}}, clerks: {{count: 1, cost_per_hour: 40}}}}
+      outcomes: {{signed: {{kind: success, value: 100}}}}
+      touchpoints:
+        counter: {{served_by: tellers, service_time: 12 min, next: sign}}
+        sign: {{served_by: clerks, service_time: 1 min, outcome: signed}}
+    days: 40
+    options: {{Today: {{}}, Plan: {{staff.clerks.count: 2, staff.tellers.more: {{{days}: 1}}}}}}
+    """
+    assert has_untypical_days(parse_scenario(text)) is is_untypical
