@@ -7,7 +7,7 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.clauses import format_sum
 from journeysim.answer.short.money_rows import format_npv_range
-from journeysim.answer.short.verdict import word_net_gain
+from journeysim.answer.short.verdict import word_net_gain, word_unclear_net_gain
 from journeysim.answer.wording.figures import format_range_heading
 from journeysim.language import _
 
@@ -24,12 +24,13 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
     has_npv = card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others)
     clauses = []
     accounts = [ranking.accounts[each.name] for _sign, each in others]
-    if net and not has_npv and any(each.income for each in accounts):
-        text = word_net_gain(net, is_unclear=any(each.is_net_unclear for each in accounts))
-        clauses.append(text.format(amount=format_sum(ranking, net)))
+    has_income = not has_npv and any(each.income for each in accounts)
+    if net and has_income and not any(each.is_net_unclear for each in accounts):
+        clauses.append(word_net_gain(net).format(amount=format_sum(ranking, net)))
     elif running:
         text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
         clauses.append(text.format(amount=format_sum(ranking, running), period=_("a year")))
+        clauses += [word_unclear_net_gain(running)] if has_income else []
     if once:
         text = _("costs {amount} once") if once > 0 else _("saves {amount} once")
         clauses.append(text.format(amount=format_sum(ranking, once)))

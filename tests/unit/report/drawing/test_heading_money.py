@@ -18,7 +18,7 @@ def test_an_option_that_pays_for_itself_is_not_shown_by_its_cost_alone():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("cost", "verb"), [(10_000, "earns"), (48_000, "may")])
+@pytest.mark.parametrize(("cost", "verb"), [(10_000, "earns"), (48_000, "may earn more than that")])
 def test_a_net_gain_that_chance_could_reverse_is_hedged_in_both(cost, verb):
     journey = {
         "journey": "Branch",
@@ -30,8 +30,8 @@ def test_a_net_gain_that_chance_could_reverse_is_hedged_in_both(cost, verb):
     }
     options = {"Today": {}, "Two": {"set": {"staff.tellers": 2}, "cost_per_year": cost}}
     run = journeysim.run(journey | {"staff": {"tellers": 1}}, options=options, replications=6, jobs=1)
-    yearly = describe_money(run, "Today", "Two")
+    yearly = describe_money(run, "Today", "Two").split(" · ")[-1]
     assert yearly.startswith(verb)
     assert yearly in read_verdict(run)
     (row,) = (each for each in run.recommendation["rows"] if each["metric"] == "net_gain_per_year")
-    assert row["cells"][1]["text"].endswith("?") is (verb == "may")
+    assert row["cells"][1]["text"].endswith("?") is (verb != "earns")
