@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from journeysim.answer.estimates.gain_sources import round_npv
 from journeysim.answer.run_result import Run
+from journeysim.answer.short.accounts import Account
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.clauses import format_sum
 from journeysim.answer.short.money_rows import format_npv_range
+from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.short.verdict import word_net_gain, word_unclear_net_gain
 from journeysim.answer.wording.figures import format_range_heading
 from journeysim.language import _
@@ -18,19 +20,10 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
     card = ranking.card
     before, after = (next(each for each in card.options if each.name == name) for name in (as_is, to_be))
     others = [(sign, each) for sign, each in ((1, after), (-1, before)) if each is not card.baseline]
-    running = sum(sign * ranking.accounts[each.name].running_cost for sign, each in others)
     once = sum(sign * card.compute_one_off_cost(each) for sign, each in others)
-    net = sum(sign * ranking.accounts[each.name].net_gain for sign, each in others)
     has_npv = card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others)
-    clauses = []
-    accounts = [ranking.accounts[each.name] for _sign, each in others]
-    has_income = not has_npv and any(each.income for each in accounts)
-    if net and has_income and not any(each.is_net_unclear for each in accounts):
-        clauses.append(word_net_gain(net).format(amount=format_sum(ranking, net)))
-    elif running:
-        text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
-        clauses.append(text.format(amount=format_sum(ranking, running), period=_("a year")))
-        clauses += [word_unclear_net_gain(running)] if has_income else []
+    accounts = [(sign, ranking.accounts[each.name]) for sign, each in others]
+    clauses = _describe_yearly_money(ranking, accounts, has_npv=has_npv)
     if once:
         text = _("costs {amount} once") if once > 0 else _("saves {amount} once")
         clauses.append(text.format(amount=format_sum(ranking, once)))
@@ -52,3 +45,19 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
             text = _("{name} ({detail})").format(name=text, detail=spread)
         clauses.append(text)
     return " · ".join(clauses)
+
+
+def _describe_yearly_money(
+    ranking: Ranking, accounts: list[tuple[int, Account]], *, has_npv: bool
+) -> list[str]:
+    """Return the clauses on the net gain or the running cost, given each option's account with its sign."""
+    running = sum(sign * each.running_cost for sign, each in accounts)
+    net = sum(sign * each.net_gain for sign, each in accounts)
+    has_income = not has_npv and any(each.income for _sign, each in accounts)
+    if net and has_income and not any(each.is_net_unclear for _sign, each in accounts):
+        return [word_net_gain(net).format(amount=format_sum(ranking, net))]
+    if not running:
+        return []
+    text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
+    cost = text.format(amount=format_sum(ranking, running), period=_("a year"))
+    return [cost, word_unclear_net_gain(running)] if has_income else [cost]
