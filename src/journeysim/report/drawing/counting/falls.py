@@ -21,6 +21,11 @@ _IS_UNSERVED = pl.col("outcome").is_in(UNSERVED_OUTCOME_NAMES).fill_null(False)
 _IS_RATED = ENDS_CASE & pl.col("case_score").is_not_null()
 
 
+def number_groups(*keys: str) -> pl.Expr:
+    """Return a number for each group of sorted rows. One such key is much faster to group by than several."""
+    return pl.any_horizontal(pl.col(key).ne_missing(pl.col(key).shift()) for key in keys).cum_sum()
+
+
 def has_scores_so_far(rows: pl.DataFrame) -> bool:
     """Return whether whole cases were simulated again. Otherwise only the part to blame is known."""
     return "so_far" in rows.columns and bool(rows.select((_IS_RATED & (pl.col("day") >= 0)).any()).item())
@@ -38,9 +43,9 @@ def add_earlier_cases(cohort: Falls, rows: pl.DataFrame, satisfied_score: float)
     is missing, so what they add falls where the ledger blames it.
     """
     falls = dict(cohort)
-    earlier = rows.filter(pl.col("day") < 0, _IS_RATED.any().over("case"))
+    earlier = rows.filter(pl.col("day") < 0).filter(_IS_RATED.any().over("case"))
     blame = sum_changes(earlier, satisfied_score, has_scores=False)
-    ratings = rows.filter(_IS_RATED)["case_score"]
+    ratings = rows.select(pl.col("case_score").filter(_IS_RATED)).to_series()
     excess = ratings.filter(ratings < satisfied_score).len() / max(ratings.len(), 1) - sum(falls.values())
     if excess > 0 and (total := sum(blame.values())) > 0:
         falls |= {part: falls.get(part, 0.0) + excess * share / total for part, share in blame.items()}
@@ -49,12 +54,16 @@ def add_earlier_cases(cohort: Falls, rows: pl.DataFrame, satisfied_score: float)
 
 def sum_changes(rows: pl.DataFrame, satisfied_score: float, *, has_scores: bool) -> Falls:
     """Return the falls of exactly the given cases, which must all have ended with a rating."""
-    verdict, blamed = pl.col("case_score").max().over("case"), pl.col("blamed").fill_null(False)
+    verdict, blamed = pl.col("verdict"), pl.col("blamed").fill_null(False)
     score: pl.Expr = pl.when(ENDS_CASE | blamed).then(verdict)
+    # A lazy table sorts only the columns in use.
+    passages = rows.lazy().with_columns(verdict=pl.col("case_score").max().over("case"))
     if has_scores:
-        rows, contact = rows.sort("case", "contact", maintain_order=True), ("case", "contact")
+        passages = passages.sort("case", "contact", maintain_order=True).with_columns(
+            visit=number_groups("case", "contact"), ends_waiting=ENDS_CASE & (~IS_VISIT | pl.col("late"))
+        )
         # A last wait or a broken promise is felt where the ledger blames it, not where the case is closed.
-        ends_waiting = (ENDS_CASE & (~IS_VISIT | pl.col("late"))).any().over(contact)
+        ends_waiting = pl.col("ends_waiting").any().over("visit")
         score = (
             pl.when(ENDS_CASE | (blamed & ends_waiting))
             .then(verdict)
@@ -63,10 +72,10 @@ def sum_changes(rows: pl.DataFrame, satisfied_score: float, *, has_scores: bool)
             .when(IS_VISIT)
             .then("so_far")
             .when(pl.col("wait_score").is_not_null())
-            .then(pl.col("so_far_before").max().over(contact))
+            .then(pl.col("so_far_before").max().over("visit"))
         )
-    is_over = (ENDS_CASE.cum_sum() - ENDS_CASE).over("case") > 0
-    felt = rows.select("case", "part", "place", score=score, is_over=is_over)
+    is_over = pl.when(ENDS_CASE).then("case").forward_fill().shift().eq_missing(pl.col("case"))
+    felt = passages.select("case", "part", "place", score=score, is_over=is_over).collect()
     felt = felt.filter(~pl.col("is_over")).drop_nulls("score")
     is_bad = (pl.col("score") < satisfied_score).cast(pl.Int64)
     was_bad = (is_bad.shift() * (pl.col("case").diff() == 0)).fill_null(0)
@@ -77,12 +86,11 @@ def sum_changes(rows: pl.DataFrame, satisfied_score: float, *, has_scores: bool)
 
 def select_cohort(rows: pl.DataFrame) -> pl.DataFrame:
     """Return the rated cases that began after the warm-up, and early enough for slow ones to end too."""
-    cases = rows.group_by("case").agg(
-        pl.col("day").first(), is_open=~ENDS_CASE.any(), is_rated=_IS_RATED.any()
-    )
+    marked = rows.select("case", "day", ends=ENDS_CASE, is_rated=_IS_RATED)
+    cases = marked.group_by("case").agg(pl.first("day"), pl.any("is_rated"), is_open=~pl.col("ends").any())
     whole = cases.filter(pl.col("day") >= 0)
     days = whole.group_by("day").agg(pl.len(), pl.col("is_open").sum()).sort("day")
     last = days.filter(pl.col("is_open").cum_sum() <= _MAX_OPEN_SHARE * pl.col("len").cum_sum())["day"].max()
     early = whole.filter("is_rated", pl.col("day") <= (-1 if last is None else last))
     chosen = early if early.height >= _MIN_COHORT else whole.filter("is_rated")
-    return rows.join(chosen, on="case", how="semi", maintain_order="left")
+    return rows.filter(pl.col("case").is_in(chosen["case"].implode()))

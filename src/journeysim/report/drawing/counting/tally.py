@@ -29,6 +29,7 @@ from journeysim.report.drawing.counting.falls import (
     add_earlier_cases,
     count_falls,
     has_scores_so_far,
+    number_groups,
 )
 from journeysim.report.drawing.counting.sample import CaseSample
 from journeysim.report.drawing.counting.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
@@ -52,7 +53,10 @@ _MIN_FOLLOWING = 0.9
 _MIN_NAMED_SHARE = 0.1
 """A route has a say in the name of a delay if it takes this share of the delay's time."""
 _PART = ("part", "place")
-_UNUSED = ("customer_id", "staff_group", "staff_min", "cost")
+_UNUSED = (
+    *("customer_id", "staff_group", "staff_min", "cost", "missed_deadline"),
+    *("case_days", "wait_min", "is_warm_up", "is_run_out", "last_score"),
+)
 _GIVING_UP = ("balked", "reneged")
 
 
@@ -221,9 +225,8 @@ def count_cases(
     if not seen & successes:
         successes |= {OTHER, *(name for name, kind in outcomes.items() if kind is None)}
     gives_up = pl.col("outcome").is_in(_GIVING_UP).fill_null(False).mean().over("case_outcome") > 0.5
-    given_up = {
-        cause for table in tables for cause in table.filter(ENDS_CASE, gives_up)["case_outcome"].unique()
-    }
+    endings = (table.select("outcome", "case_outcome").filter(ENDS_CASE) for table in tables)
+    given_up = {cause for table in endings for cause in table.filter(gives_up)["case_outcome"].unique()}
     return order, [
         _count_option(each, table, order, frozenset(successes), frozenset(given_up))
         for each, table in zip(samples, tables, strict=True)
@@ -240,7 +243,7 @@ def split_into_parts(ledger: pl.DataFrame, journey: Journey) -> pl.DataFrame:
         .sort(*CASE, "joined", pl.col("ended").is_null(), "ended", maintain_order=True)
         .with_row_index("passage")
         .with_columns(
-            case=pl.any_horizontal(pl.col(CASE).diff().ne_missing(0)).cum_sum(),  # faster than two keys
+            case=number_groups(*CASE),
             origin=pl.col("place").str.splitn(DELAY_ARROW, 2).struct[0],
             place=pl.col("place").str.splitn(DELAY_ARROW, 2).struct[1].fill_null(pl.col("place")),
             has_queue=(kind == "contact") & pl.col("place").is_in(with_queue),
@@ -413,10 +416,13 @@ def _count_option(
     rank = pl.col("place").replace_strict(ranks, return_dtype=pl.Int64)
     rank += pl.col("part").replace_strict(PART_KINDS, range(len(PART_KINDS)), return_dtype=pl.Int64)
     effort = _compute_repeat_effort(sample.option) if (table["contact"] > 1).any() else pl.lit(0.0)
-    is_back = ~pl.struct("case", "place").is_first_distinct() & (pl.col("part") == "delay")
-    table = table.with_columns(rank=rank, effort=effort, is_back=is_back)
-    table = table.with_columns(furthest=pl.col("rank").max().over("case"))
-    ended, last, feeling = table.filter(ENDS_CASE), pl.col("case_score"), pl.col("feeling")
+    # One number for each case and part is much faster to compare than several columns.
+    case_part = pl.col("case").cast(pl.Int64) * len(PART_KINDS) * len(order) + pl.col("rank")
+    is_back = ~(case_part // len(PART_KINDS)).is_first_distinct() & (pl.col("part") == "delay")
+    table = table.with_columns(rank=rank, effort=effort)
+    table = table.with_columns(furthest=pl.col("rank").max().over("case"), is_back=is_back)
+    ended = table.select("batch", "furthest", *_PART, "case_outcome", "case_min", "case_score")
+    ended, last, feeling = ended.filter(ENDS_CASE), pl.col("case_score"), pl.col("feeling")
     finishes = pl.col("case_outcome").is_in(successes)
     stayed = pl.when(pl.col("case_outcome").ne_missing(WITHDRAWN)).then("minutes")
     is_bad_anyway = pl.col("score") + pl.col("effort") < SATISFIED_THRESHOLD
@@ -445,12 +451,9 @@ def _count_option(
     # Only a case that began after the warm-up shows whether it skipped a part. So the share that uses a part
     # is that of the ended cases which get this far, times that of such whole cases which stop here.
     is_whole = pl.col("day") >= 0
-    whole = table.filter(is_whole, pl.col("case").is_first_distinct())
-    users = add_up(
-        table.select("case", "rank", "batch", "day", *_PART).filter(is_whole).unique(["case", "rank"]),
-        *_PART,
-        cases=pl.len(),
-    )
+    passages = table.select("case", "rank", "furthest", "batch", "day", *_PART)
+    whole = passages.filter(is_whole, pl.col("case").is_first_distinct())
+    users = add_up(passages.filter(is_whole, case_part.is_first_distinct()), *_PART, cases=pl.len())
     details = table.group_by(_PART).agg(
         pl.col("rank").first(),
         is_rated=pl.col("moment").is_not_null().mean() >= _MIN_RATED_SHARE,
