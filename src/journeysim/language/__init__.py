@@ -324,13 +324,11 @@ def render_message(language: str, text: str) -> str:
     """Translate a `lazy_format` message into the given language; return other strings unchanged."""
     if not isinstance(text, LazyMessage):
         return text
-    has_values = bool(text.args or text.kwargs)
-    if isinstance(language, MapLanguage) and not has_values and text.template not in _read_translations("zh"):
-        # Every message has a translation, so this text is already formatted and can contain users' names.
-        return text.template
     sentence = get_translations(language).gettext(text.template)
-    if not has_values:
-        return sentence
+    if not (text.args or text.kwargs):
+        # Every message has a translation. Any other text is already formatted and can contain users' names.
+        is_reworded = isinstance(language, MapLanguage) and sentence != text.template
+        return text.template if is_reworded and text.template not in _read_translations("zh") else sentence
 
     def render(value: object) -> object:
         return render_message(language, value) if isinstance(value, str) else value

@@ -12,7 +12,6 @@ from functools import partial
 from itertools import count, groupby, product
 from pathlib import Path
 from typing import Any
-from xml.sax.saxutils import quoteattr
 
 import polars as pl
 
@@ -435,6 +434,8 @@ def _format_xes_trace(log: ExportedLog, case: str, steps: list[ExportedStep]) ->
 
 def _format_xes_attributes(indent: str, values: Mapping[str, object]) -> str:
     """Format values as typed XES attribute elements, omitting None and empty strings."""
+    from xml.sax.saxutils import quoteattr  # it loads an HTTP client, which every picture would wait for
+
     texts = {
         key: format_utc_timestamp(value)
         if isinstance(value, datetime)

@@ -36,7 +36,7 @@ def list_font_families(text: str = "") -> list[str]:
     A scan of the system's fonts takes seconds on macOS, so it happens only if those that matplotlib
     already knows lack a character of ``text``.
     """
-    if not text.isascii() and _list_missing_characters(text):
+    if _list_missing_characters(text):
         _register_new_fonts(_FONT_FILES)
     return _list_known_families()
 
@@ -47,6 +47,8 @@ def _list_known_families() -> list[str]:
 
 
 def _list_missing_characters(text: str) -> list[str]:
+    if text.isascii():  # matplotlib's own font has these
+        return []
     files = [
         font_manager.findfont(make_font([name]), fallback_to_default=False) for name in _list_known_families()
     ]

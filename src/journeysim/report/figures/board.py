@@ -43,7 +43,9 @@ class Board:
     ) -> float:
         """Write a text within a width and a number of lines, and return the width that it takes."""
         style = {"color": SOFT, "ha": "center", "va": "center", "weight": "normal"} | style
-        font = make_font(list_font_families(text), _MEASURING_SIZE, style.pop("weight"))
+        # Each fallback font is searched for again at every size, so leave them out where possible.
+        families = list_font_families(text)[: 1 if text.isascii() else None]
+        font = make_font(families, _MEASURING_SIZE, style.pop("weight"))
 
         @cache
         def measure_once(line: str) -> float:

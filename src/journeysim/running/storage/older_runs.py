@@ -191,7 +191,7 @@ def _iter_paths(data: Any, path: str = "") -> Iterator[str]:
 def _is_removed_parameter(path: str) -> bool:
     """Return whether a dotted path names a customer behaviour parameter that no longer exists."""
     section, _, name = path.partition(".")
+    if section != BEHAVIOUR_KEY:
+        return False
     known = list_parameters(default_behaviour(), with_unset=True)
-    return section == BEHAVIOUR_KEY and not any(
-        f"{parameter.path}.".startswith(f"{name}.") for parameter in known
-    )
+    return not any(f"{parameter.path}.".startswith(f"{name}.") for parameter in known)
