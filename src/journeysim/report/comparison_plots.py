@@ -50,9 +50,8 @@ def plot_comparison(
     """Plot the variants side by side; see `VariantComparison.plot`."""
     with use_language(comparison.scenario.spoken(language)):
         check_kind(kind, option)
-    if kind == "sweep":
-        return plot_sweep(comparison, ax, language)
-    with use_language(comparison.scenario.spoken(language)):
+        if kind == "sweep":
+            return plot_sweep(comparison, ax, language)
         if kind == "overview":
             return _plot_overview(comparison, ax)
         largest = _find_largest_amount(comparison)

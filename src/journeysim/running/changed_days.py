@@ -51,9 +51,14 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
     return by_option
 
 
-def has_pooled_days(scenario: Scenario, option: Option) -> bool:
-    """Return whether an option makes days differ that are alike in the baseline and share their results."""
-    baseline, changed = scenario.baseline_option, find_changed_days(scenario).get(option.name)
+def find_option_with_pooled_days(scenario: Scenario) -> Option | None:
+    """Return an option that makes days differ which are alike in the baseline and share their results."""
+    baseline, changed = scenario.baseline_option, find_changed_days(scenario)
+    pooled = (each for each in scenario.options if _has_pooled_days(each, baseline, changed.get(each.name)))
+    return next(pooled, None)
+
+
+def _has_pooled_days(option: Option, baseline: Option, changed: ChangedDays | None) -> bool:
     dates = {day.date for day in baseline.days} & {day.date for day in option.days}
     for before, after in _pair_maps(option, baseline):
         pools = {day: (plan_day(before, day), bool(changed and day in changed.dates)) for day in dates}

@@ -6,6 +6,15 @@ from tests.support.answers import read_verdict
 import journeysim
 from journeysim.report.drawing.money import describe_money
 
+BRANCH = {
+    "journey": "Branch",
+    "currency": "EUR",
+    "arrivals": "9 per hour",
+    "patience": "12-35 min",
+    "outcomes": {"done": {"kind": "success", "value": 75}},
+    "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min", "outcome": "done"}},
+}
+
 
 @pytest.mark.slow
 def test_an_option_that_pays_for_itself_is_not_shown_by_its_cost_alone():
@@ -20,18 +29,19 @@ def test_an_option_that_pays_for_itself_is_not_shown_by_its_cost_alone():
 @pytest.mark.slow
 @pytest.mark.parametrize(("cost", "verb"), [(10_000, "earns"), (48_000, "may earn more than that")])
 def test_a_net_gain_that_chance_could_reverse_is_hedged_in_both(cost, verb):
-    journey = {
-        "journey": "Branch",
-        "currency": "EUR",
-        "arrivals": "9 per hour",
-        "patience": "12-35 min",
-        "outcomes": {"done": {"kind": "success", "value": 75}},
-        "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min", "outcome": "done"}},
-    }
     options = {"Today": {}, "Two": {"set": {"staff.tellers": 2}, "cost_per_year": cost}}
-    run = journeysim.run(journey | {"staff": {"tellers": 1}}, options=options, replications=6, jobs=1)
+    run = journeysim.run(BRANCH | {"staff": {"tellers": 1}}, options=options, replications=6, jobs=1)
     yearly = describe_money(run, "Today", "Two").split(" · ")[-1]
     assert yearly.startswith(verb)
     assert yearly in read_verdict(run)
     (row,) = (each for each in run.recommendation["rows"] if each["metric"] == "net_gain_per_year")
     assert row["cells"][1]["text"].endswith("?") is (verb != "earns")
+
+
+@pytest.mark.slow
+def test_a_saving_that_lost_income_could_reverse_is_hedged_in_both():
+    options = {"Today": {}, "One": {"set": {"staff.tellers": 1}, "cost_per_year": -48_000}}
+    run = journeysim.run(BRANCH | {"staff": {"tellers": 2}}, options=options, replications=6, jobs=1)
+    saving, hedge = describe_money(run, "Today", "One").split(" · ")
+    assert (saving, hedge) == ("saves 48,000 EUR a year", "may lose more than that")
+    assert hedge in read_verdict(run)
