@@ -115,3 +115,19 @@ def test_nothing_reaches_beyond_the_screen_of_a_phone(browser: str, tmp_path: Pa
             assert all(shown == pytest.approx(whole, rel=0.01) and whole > 1 for shown, whole in chains)
             view.set_viewport_size({"width": 1280, "height": 800})
             assert (view.is_visible(".steps"), view.is_visible(".slide")) == (False, True)
+
+
+def test_a_phone_keeps_the_words_of_ordinary_steps_whole(browser: str, tmp_path: Path) -> None:
+    api = pytest.importorskip("playwright.sync_api")
+    page = write_report(run("decide-in-a-week", replications=2, jobs=1), tmp_path / "report.html")
+    with api.sync_playwright() as driver:
+        view = driver.chromium.launch(executable_path=browser, args=list(BROWSER_FLAGS[1:])).new_page()
+        view.set_viewport_size({"width": PHONE, "height": 800})
+        view.goto(page.as_uri())
+        count_lines = """cell => {
+          const text = document.createRange();
+          text.selectNodeContents(cell);
+          return text.getClientRects().length;
+        }"""
+        assert view.locator(".steps tbody th", has_text="Submitted").evaluate(count_lines) == 1
+        assert view.evaluate(MEASURE) == []
