@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from journeysim.answer.estimates.gain_sources import round_npv
+from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.run_result import Run
-from journeysim.answer.short.accounts import Account
+from journeysim.answer.short.accounts import compare_incomes
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.clauses import format_sum
 from journeysim.answer.short.money_rows import format_npv_range
@@ -22,8 +23,7 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
     others = [(sign, each) for sign, each in ((1, after), (-1, before)) if each is not card.baseline]
     once = sum(sign * card.compute_one_off_cost(each) for sign, each in others)
     has_npv = card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others)
-    accounts = [(sign, ranking.accounts[each.name]) for sign, each in others]
-    clauses = _describe_yearly_money(ranking, accounts, has_npv=has_npv)
+    clauses = _describe_yearly_money(ranking, others, has_npv=has_npv)
     if once:
         text = _("costs {amount} once") if once > 0 else _("saves {amount} once")
         clauses.append(text.format(amount=format_sum(ranking, once)))
@@ -48,16 +48,21 @@ def describe_money(run: Run, as_is: str, to_be: str) -> str:
 
 
 def _describe_yearly_money(
-    ranking: Ranking, accounts: list[tuple[int, Account]], *, has_npv: bool
+    ranking: Ranking, others: list[tuple[int, OptionResult]], *, has_npv: bool
 ) -> list[str]:
-    """Return the clauses on the net gain or the running cost, given each option's account with its sign."""
+    """Return the clauses on the net gain or the running cost, given each option with its sign."""
+    accounts = [(sign, ranking.accounts[each.name]) for sign, each in others]
     running = sum(sign * each.running_cost for sign, each in accounts)
     net = sum(sign * each.net_gain for sign, each in accounts)
     has_income = not has_npv and any(each.income for _sign, each in accounts)
-    if net and has_income and not any(each.is_net_unclear for _sign, each in accounts):
+    is_unclear = any(each.is_net_unclear for _sign, each in accounts)
+    if has_income and len(others) > 1:  # an account's doubt is about the baseline, which is not drawn
+        income = compare_incomes(ranking.card, *(each for _sign, each in others))
+        is_unclear = income.low < running < income.high
+    if net and has_income and not is_unclear:
         return [word_net_gain(net).format(amount=format_sum(ranking, net))]
     if not running:
         return []
     text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
     cost = text.format(amount=format_sum(ranking, running), period=_("a year"))
-    return [cost, word_unclear_net_gain(running)] if has_income else [cost]
+    return [cost, word_unclear_net_gain(running)] if has_income and is_unclear else [cost]

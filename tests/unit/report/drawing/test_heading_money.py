@@ -45,3 +45,21 @@ def test_a_saving_that_lost_income_could_reverse_is_hedged_in_both():
     saving, hedge = describe_money(run, "Today", "One").split(" · ")
     assert (saving, hedge) == ("saves 48,000 EUR a year", "may lose more than that")
     assert hedge in read_verdict(run)
+
+
+@pytest.mark.slow
+def test_two_options_are_hedged_only_if_their_own_difference_is_unclear():
+    two = {"staff.tellers": 2}
+    options = {
+        "Today": {},
+        "Two": {"set": two, "cost_per_year": 48_000},
+        "Dear": {"set": two, "cost_per_year": 200_000},
+        "Slow": {"set": {"touchpoints.counter.service_time": "8 min"}, "cost_per_year": 60_000},
+        "Cheap": {"set": two, "cost_per_year": 10_000},
+        "Fast": {"set": {"touchpoints.counter.service_time": "4.5 min"}, "cost_per_year": 14_000},
+    }
+    run = journeysim.run(BRANCH | {"staff": {"tellers": 1}}, options=options, replications=6, jobs=1)
+    assert describe_money(run, "Two", "Dear") == "makes a net loss of 152,000 EUR a year"
+    assert describe_money(run, "Two", "Cheap") == "earns 38,000 EUR more a year"
+    assert describe_money(run, "Two", "Slow").startswith("makes a net loss")
+    assert describe_money(run, "Two", "Fast") == "saves 34,000 EUR a year · may lose more than that"
