@@ -14,11 +14,12 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day
 from journeysim.journey.checks.open_cases import count_days_to_fill
 from journeysim.journey.checks.outcomes import can_lapse
+from journeysim.journey.expected.routes import find_all_targets
 from journeysim.journey.expected.withdrawals import get_delay
 from journeysim.journey.expected.workload import compute_work_by_touchpoint, list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
-from journeysim.journey.schema.touchpoints import RoutingRule
+from journeysim.journey.schema.touchpoints import RoutingRule, find_reachable_nodes
 from journeysim.scenario.calendar.special_days import list_dated_terms
 from journeysim.scenario.calendar.year import (
     LOG_YEAR_WEEKS,
@@ -256,13 +257,14 @@ def _compute_extra_load(before: Journey, after: Journey, queues: tuple[str, ...]
 def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, earns: bool) -> Iterator[bool]:
     """Yield the checks of one map's arrivals and of the load on its staff."""
     points = [each for each in journey.touchpoints.values() if each.queue]
-    is_light = all(_is_lightly_loaded(journey, queues, whole) for queues in _list_queues(journey))
+    busy = {queues for queues in _list_queues(journey) if not _is_lightly_loaded(journey, queues, whole)}
+    is_light = not busy
     is_tight = earns and not is_light  # busy staff can lose income on a few days alone
     slight_share, peak_tolerance = (0.0, _TOLERANCE) if is_tight else (_SLIGHT_EXCESS, _SLIGHT_PEAK)
     arrivals = partial(_count_arrivals, journey)
     yield acting.misses_peak(arrivals, peak_tolerance) or acting.misses_excess(arrivals, slight_share)
     if is_tight and acting is not whole:  # a few days also depend on who returns on them
-        for delay in _list_fixed_delays(journey):
+        for delay in _list_fixed_delays(journey, busy):
             yield acting.misses_mean(partial(_count_arrivals, journey, earlier_by=delay))
     for point in points:
         load = _make_load_lookup(journey, journey.lines_of(point))
@@ -295,10 +297,17 @@ def _estimate_busy_share(journey: Journey, queues: Sequence[str], *days: date) -
     return minutes * TICKS_PER_MINUTE / ticks if ticks else np.inf
 
 
-def _list_fixed_delays(journey: Journey) -> set[timedelta]:
-    """Return the calendar days after which all of a day's customers on some route come back together."""
+def _list_fixed_delays(journey: Journey, queues: set[tuple[str, ...]]) -> set[timedelta]:
+    """Return the calendar days after which all of a day's customers on a route come back to some queues."""
+    points = journey.touchpoints
+
+    def leads_to_queues(rule: RoutingRule) -> bool:
+        targets = (name for name, _share in rule.targets if name in points)
+        later = find_reachable_nodes(targets, lambda name: find_all_targets(points[name]))
+        return any(journey.lines_of(points[name]) in queues for name in later)
+
     rules = (rule for _loc, rule in journey.parts_of(RoutingRule) if not rule.in_working_days)
-    minutes = (get_delay(rule).constant or 0.0 for rule in rules)
+    minutes = (get_delay(rule).constant or 0.0 for rule in rules if leads_to_queues(rule))
     return {timedelta(math.ceil(each / MINUTES_PER_DAY)) for each in minutes if each >= MINUTES_PER_DAY}
 
 

@@ -141,8 +141,11 @@ def test_best_wait_in_an_options_own_month_is_limited():
     assert LIMIT in " ".join(str(selected).split())
 
 
-@pytest.mark.parametrize(("delay", "is_untypical"), [("14 days", True), ("7 days", False)])
-def test_a_busy_date_is_untypical_if_a_holiday_keeps_its_returns_away(delay, is_untypical):
+@pytest.mark.parametrize(
+    ("delay", "group", "is_untypical"),
+    [("14 days", "tellers", True), ("7 days", "tellers", False), ("14 days", "clerks", False)],
+)
+def test_a_busy_date_is_untypical_if_a_holiday_keeps_its_returns_away(delay, group, is_untypical):
     """The peak falls on 17 January 2028, two weeks after a holiday."""
     text = f"""
     scenario: Peak
@@ -152,11 +155,11 @@ def test_a_busy_date_is_untypical_if_a_holiday_keeps_its_returns_away(delay, is_
       country: GB
       hours: {{mon-fri: 09:00-13:00, holiday: closed}}
       arrivals: 7 per hour
-      staff: {{tellers: 2}}
+      staff: {dict.fromkeys(["tellers", group], 2)}
       outcomes: {{signed: {{kind: success, value: 100}}}}
       touchpoints:
         counter: {{served_by: tellers, service_time: 12 min, next: {{to: sign, after: {delay}}}}}
-        sign: {{served_by: tellers, service_time: 1 min, outcome: signed}}
+        sign: {{served_by: {group}, service_time: 1 min, outcome: signed}}
     options: {{Today: {{}}, Plan: {{arrivals.day_factor: {{15th or after: 2}}}}}}
     """
     assert has_untypical_days(parse_scenario(text)) is is_untypical
