@@ -73,14 +73,17 @@ def inherit_shared_changes(base: Mapping[str, Any], own: Mapping[str, Any]) -> d
         for path, value in changes.items()
         if path in inherited and not is_overridden(Patch(path, inherited[path]), [Patch(path, value)])
     }
-    adds_to_schedule = any(
-        isinstance((inherited | changes).get(path), dict)
-        for path in inherited.keys() & get_entries(own, "add")
-    )
-    if not adjusting and not adds_to_schedule:
+    added = get_entries(base, "add").keys() | (inherited.keys() & get_entries(own, "add"))
+    schedules = [path for path in added if isinstance((inherited | changes).get(path), dict)]
+    if not adjusting and not schedules:
         return {}
     merged = inherited | {path: value for path, value in changes.items() if path not in adjusting}
     keys = write_shared_changes([*list_shared_changes({**base, "set": merged}), *adjusting.items()])
-    if adds_to_schedule:  # `add` joins only a single value under `set`, so a schedule must come before both
-        return {"set_before": [*keys["set_before"], keys["set"]], "set": {}}
+    # `add` joins only a single value under `set`, so a schedule must come before both.
+    if early := [path for path in keys["set"] if any(_overlaps(path, each) for each in schedules)]:
+        keys["set_before"].append({path: keys["set"].pop(path) for path in early})
     return keys
+
+
+def _overlaps(path: str, other: str) -> bool:
+    return f"{path}.".startswith(f"{other}.") or f"{other}.".startswith(f"{path}.")

@@ -51,6 +51,22 @@ def test_an_amount_is_added_to_a_schedule_that_an_extended_scenario_sets(tmp_pat
         assert list(rates.values()) == [7, 15]
 
 
+def test_adding_to_an_inherited_schedule_leaves_the_other_changes_to_be_replaced(tmp_path):
+    shared = "set: {arrivals.per_hour: {09:00: 8, 09:30: 16}, staff.tellers.count: '+1'}"
+    (tmp_path / "a.yaml").write_text(small_scenario(shared))
+    (tmp_path / "b.yaml").write_text("{scenario: B, extends: a.yaml, add: {arrivals.per_hour: 2}}")
+    (tmp_path / "c.yaml").write_text(
+        "{scenario: C, extends: b.yaml,"
+        " set: {staff.tellers.count: '+2', arrivals.per_hour: {09:00: 1, 09:30: 2}}}"
+    )
+    first, last = (
+        journeysim.load_scenario(tmp_path / name).baseline_option.journey.document.data
+        for name in ("a.yaml", "c.yaml")
+    )
+    assert last["staff"]["tellers"]["count"] == first["staff"]["tellers"]["count"] + 1
+    assert list(last["arrivals"]["per_hour"].values()) == [3, 4]
+
+
 def test_amounts_work_for_all_options_in_variants_and_in_python():
     scenario = parse_scenario(
         small_scenario("add: {staff.tellers.count: 1}\nvariants: {A: {}, B: {add: {arrivals.per_hour: 2}}}")
