@@ -165,3 +165,18 @@ def test_a_changed_day_misses_a_target_by_day_although_the_baseline_pools_it(arr
     for counts in ({"mon-thu": 4, "fri": 1}, {"mon-wed": 3, "thu": 4, "fri": 1}):
         run = simulate(journey, options={"Today": {}, "Uneven": {"staff.tellers.count": counts}})
         assert 'with "Uneven" are judged together' in write_answer(run, "wait by day at most 6 min")
+
+
+@pytest.mark.parametrize(("until", "is_pooled"), [("2027-03-20", True), ("2027-01-20", False)])
+def test_a_target_by_day_says_if_it_pools_a_period_with_the_other_days(until, is_pooled):
+    journey = {
+        "journey": "Branch",
+        "arrivals": "18 per hour",
+        "staff": {"tellers": 2},
+        "touchpoints": {"counter": {"served_by": "tellers", "service_time": "5 min"}},
+    }
+    plan = {"staff.tellers.count": 3, "period": {"from": "2027-01-04", "until": until}}
+    market = {"customers": 3000, "months": 3}
+    run = simulate(journey, start_date="2027-01-04", market=market, options={"Today": {}, "Plan": plan})
+    answer = write_answer(run, "wait by day under 2 min")
+    assert ("ask for the figure by month, without a target" in answer) is is_pooled

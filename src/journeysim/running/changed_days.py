@@ -13,6 +13,7 @@ from datetime import date
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.journey.calendar.days import parse_day_terms
 from journeysim.journey.schema.model import Journey
+from journeysim.market.settings import DateRange
 from journeysim.scenario.scenario import Option, Scenario
 
 _MAX_CHANGED_SHARE = 2 / 3
@@ -60,9 +61,12 @@ def find_option_with_pooled_days(scenario: Scenario) -> Option | None:
 
 def _has_pooled_days(option: Option, baseline: Option, changed: ChangedDays | None) -> bool:
     dates = {day.date for day in baseline.days} & {day.date for day in option.days}
+    periods = list_own_periods(option, baseline)
+    acting = {day for day in dates if not periods or any(day in period for period in periods)}
     for before, after in _pair_maps(option, baseline):
         pools = {day: (plan_day(before, day), bool(changed and day in changed.dates)) for day in dates}
-        if len({(pool, plan_day(after, day)) for day, pool in pools.items()}) > len({*pools.values()}):
+        kinds = {(pool, day in acting and plan_day(after, day)) for day, pool in pools.items()}
+        if len(kinds) > len({*pools.values()}):
             return True
     return False
 
@@ -79,14 +83,17 @@ def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tu
     return names
 
 
-def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date]) -> frozenset[date]:
-    branches = option.branches_beside(baseline)
-    periods = [
+def list_own_periods(option: Option, baseline: Option) -> list[DateRange]:
+    """Return the periods of an option's branches that the baseline does not share."""
+    return [
         branch.period
-        for baseline_branch, branch in branches
+        for baseline_branch, branch in option.branches_beside(baseline)
         if branch.period is not None and branch.period != baseline_branch.period
     ]
-    if periods:
+
+
+def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date]) -> frozenset[date]:
+    if periods := list_own_periods(option, baseline):
         return frozenset(day for day in dates if any(day in period for period in periods))
     return frozenset(
         day
