@@ -126,6 +126,10 @@ def _extrapolate_gains(card: Scorecard, option: OptionResult) -> FloatArray:
 
     The monthly gain keeps moving as it did from the second year to the third, but ever more slowly, because
     a lead in customers wears off as they leave and join. Once a change has ended, its gain wears off too.
+
+    Each year keeps (1 - churn) ** (1 / (1 - market share)) of the last one's change, which is 0.89 with 9%
+    churn and a 20% share. If a change ends, fades or begins after the first year, the gain itself shrinks by
+    this factor.
     """
     # The last month is left out, because it also holds the value of all open cases.
     months = (("worth", "ahead", str(month)) for month in range(1, NPV_MONTHS))

@@ -32,7 +32,11 @@ class CallPlan:
 
 
 def plan_calls(option: OptionState, visits: Visits, elapsed: int, streams: RandomStreams) -> CallPlan | None:
-    """Draw the cases that each follow-up programme would call about, or return None if none is running."""
+    """Draw the cases that each follow-up programme would call about, or return None if none is running.
+
+    A programme makes one call per case. Several choose independently, so a customer can be called twice, and
+    then forgives a share of what is left.
+    """
     chosen, remains = {}, np.ones(visits.person.size)
     for name, programme, effect in iter_active_programmes(option, "follow_up", elapsed):
         is_covered = apply_filters(option, programme, option.state.tenure)[visits.person]

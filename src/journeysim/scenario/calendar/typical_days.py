@@ -103,6 +103,10 @@ def has_untypical_days(scenario: Scenario) -> bool:
     """Return whether simulating the whole year could change a scenario's yearly figures by over 10%.
 
     A target is judged on the simulated days, so these must also give each option's dates their due weight.
+
+    The days are untypical if their arrivals, peaks, load on the staff or extra wages are about 10% off the
+    year's, or a rare peak 20%. If outcomes have a value and the staff are not mostly idle, peaks get no such
+    allowance, and 3% in the load is enough, or 1% for a team with files.
     """
     if overweights_dates(scenario) and _has_daily_target(scenario):
         return True

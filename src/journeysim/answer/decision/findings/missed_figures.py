@@ -67,7 +67,13 @@ class EnteredFigure:
 
 
 def find_missed_figures(card: Scorecard) -> Iterator[Finding]:
-    """Yield one warning about all the entered figures that the baseline clearly misses."""
+    """Yield one warning about all the entered figures that the baseline clearly misses.
+
+    A miss is clear if it exceeds a tolerance by two standard errors: 0.2 p (1 - p) for a share p, 5 points of
+    NPS, 0.2 stars, or half of a hazard ratio's interval but at least 0.01. The comparison covers the first
+    year, and ends at the baseline's first event, new rival, or start or end of a programme. A baseline with
+    ``new_customers`` is not checked, nor is an ``annual_rate`` that is sampled or stands beside ``tenures``.
+    """
     figures = tuple(
         Finding.of(
             "missed_share" if each.is_share else "missed_number",
