@@ -31,11 +31,15 @@ def get_scoring(behaviour):
     return {each.path: each.value for each in list_parameters(behaviour) if each.path in FORMER_SCORING}
 
 
-def read_upgrade_lines():
-    """Return the changes that the page on upgrading gives for the former scoring."""
-    blocks = Path("docs/reference/results.md").read_text(encoding="utf-8").split("```")
+def read_upgrade_lines(page="docs/reference/results.md"):
+    """Return the changes that a page gives for the former scoring."""
+    blocks = Path(page).read_text(encoding="utf-8").split("```")
     (block,) = [each for each in blocks if each.startswith("yaml") and "effort.time" in each]
     return yaml.safe_load(block.removeprefix("yaml"))["set"]
+
+
+def test_changelog_gives_the_same_lines_as_the_upgrade_notes():
+    assert read_upgrade_lines("CHANGELOG.md") == read_upgrade_lines()
 
 
 @pytest.mark.slow
