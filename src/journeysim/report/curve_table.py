@@ -1,4 +1,9 @@
-"""The table ``satisfied-so-far``, which holds the numbers of the journey picture's curve."""
+"""The table ``satisfied-so-far``, which holds the numbers of the journey picture's curve.
+
+It includes the queues that are too short for a stripe of their own. Its rows follow the steps, wherever the
+picture draws them, and ``touchpoint`` is the step that a queue or delay leads to. A fall is negative where
+more customers recover than are upset, so an option's falls add up to its dissatisfied share.
+"""
 
 from __future__ import annotations
 

@@ -412,7 +412,11 @@ def _read_dates(
 def _widen_dates(
     table: SheetTable, at: int | None, dates: Sequence[Period | None], whole: Mapping[Period | None, Period]
 ) -> list[Period | None]:
-    """Replace a column's dates with the periods that they stand for, and note that it is read so."""
+    """Replace a column's dates with the periods that they stand for, and note that it is read so.
+
+    If all who leave in a month have the same date, such as the first or the last, it stands for the whole
+    month. The same holds for quarters and years, and for dates of joining that are written alike.
+    """
     assert at is not None
     table.add_detail(at, lazy_format("read as whole {}", name_unit(min(whole.values()).months)))
     return [whole.get(each, each) for each in dates]

@@ -70,6 +70,9 @@ class Exposure:
         """Return the term that can explain why departures begin only on ``first_day``, if there is one.
 
         A term also holds back those who join later, whereas missing records also hide old customers' exits.
+
+        Where everybody joined at about the same time, the two look alike, so only about 6, 12 or 24 months
+        are read as a term.
         """
         tenures = departures - self.begin
         by_tenure = Exposure(np.zeros_like(self.begin), self.end - self.begin, self.count)

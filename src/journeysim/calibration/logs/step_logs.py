@@ -1,4 +1,8 @@
-"""Reading of logs with one row per step: CSV, Excel, Parquet and XES files, and journeysim's exports."""
+"""Reading of logs with one row per step: CSV, Excel, Parquet and XES files, and journeysim's exports.
+
+Planned times are ignored. An export's replications are shifted by whole weeks, so a day can fall on one of
+the map's holidays, and a backtest then leaves out its customers as outside the opening hours.
+"""
 
 from __future__ import annotations
 

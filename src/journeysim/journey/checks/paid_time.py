@@ -1,4 +1,9 @@
-"""Where paid time differs from the roster: new midday closures, breaks beside a closure, and contracts."""
+"""Where paid time differs from the roster: new midday closures, breaks beside a closure, and contracts.
+
+A roster that is derived from contracts costs exactly those, although its shifts are rounded to half hours.
+Shifts with names cost each person's contract, or their shifts if these are longer. A count, or shifts without
+names, cost their hours, but at least the contracts of those whom no shift names.
+"""
 
 from __future__ import annotations
 

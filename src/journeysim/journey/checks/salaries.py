@@ -2,6 +2,10 @@
 
 A salary pays for one person's usual hours in the baseline's year, so holidays raise the wage instead of
 lowering the salary. Every option pays the same wage for more or fewer hours.
+
+The usual week is the mean of a group's contracts, so that it costs one salary a head. Without contracts, it
+is the opening hours less the unpaid break of a whole day's shift, up to `FULL_TIME_HOURS`. For a machine, it
+is all opening hours.
 """
 
 from __future__ import annotations

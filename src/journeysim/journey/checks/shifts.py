@@ -119,7 +119,10 @@ UNUSED_CONTRACTS = gettext_noop(
 
 
 def warn_of_unused_contracts(checker: MapChecker) -> None:
-    """Warn about each group with contracted hours that the opening hours of a usual week cannot use."""
+    """Warn about each group with contracted hours that the opening hours of a usual week cannot use.
+
+    A usual week is one in which none of the map's dates falls, unless the map describes no other open days.
+    """
     journey = checker.journey
     own = list_groups_with_own_shifts(journey)
     for group_name, group in journey.staff.items():

@@ -318,6 +318,9 @@ def find_overloads(journey: Journey) -> list[Overload]:
     any service for which a server is held, but not the wait for that service. Customers who are waiting at
     opening time count towards the whole day, not towards any one period. Files can wait for another day, so
     their work is compared with the capacity of a whole week, less the expected sick leave.
+
+    Each type of day is checked, and escalated cases are omitted. A rush of up to four hours whose queue
+    clears by closing time is only read back, and draws no warning.
     """
     log = journey.arrivals.recorded
 

@@ -41,7 +41,12 @@ _ZERO_IF_UNSET = frozenset({"service_time", "wrap_up", "head_start", "break", "e
 
 
 def apply_adjustment(change: Adjustment, old: Any, default: float | str | None = None, loc: Loc = ()) -> Any:
-    """Return a value, or its default if it is unset, after a relative change; or raise `PathError`."""
+    """Return a value, or its default if it is unset, after a relative change; or raise `PathError`.
+
+    An unset wrap-up or delay counts as 0, so a duration can be added to it. An unset limit, such as
+    ``acceptable_wait``, has nothing to add to and is refused, as is a percentage that leaves a fraction where
+    a whole number is required.
+    """
     if old is None and (default or change.factor is None):  # a percentage of 0 would change nothing
         old = default
     if change.factor is not None:

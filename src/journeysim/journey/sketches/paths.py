@@ -1,4 +1,9 @@
-"""The two facts that each path through a sketch carries: whether the case is lost, and the customer gone."""
+"""The two facts that each path through a sketch carries: whether the case is lost, and the customer gone.
+
+A case that is declined or turned away stays lost, unless it starts again, is corrected or reaches a box like
+"Account opened". After a mere hitch, such as "Complete? no", it is enough to rejoin the others' work. An
+unclear ending, such as "No slot available", is a success, and is listed as a guess.
+"""
 
 from __future__ import annotations
 

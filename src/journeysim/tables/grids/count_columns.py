@@ -35,6 +35,9 @@ def choose_arrival_columns(columns: Columns, labels: Collection[str]) -> list[st
 
     Columns of waits, rates, staff and similar values are never added. Subsets such as "gave up" are not added
     to a column that already includes those customers.
+
+    The preference is for a column headed "total" or the like, then one that equals the sum of others, and
+    then one headed just "customers" or "calls offered".
     """
     values = {name: _to_float_array(cells) for name, cells in columns.items()}
     counts = [name for name in columns if not _has_word(name, "other") and not _has_unit(name)]

@@ -394,7 +394,10 @@ class _TableReader:
                 step.links = [Link(following, 1)]
 
     def _add_work_behind(self) -> None:
-        """Make the backstage work beside a contact a step after it, if the customer is then away."""
+        """Make the backstage work beside a contact a step after it, if the customer is then away.
+
+        Otherwise it stays a comment, so that "Pulls the file" does not split one visit into two.
+        """
         steps, at = self._sketch.steps, self._roles.get("back_office", -1)
         for step, (number, cells) in self._cells.items():
             cell = (number, cells.get("back_office", ""))
