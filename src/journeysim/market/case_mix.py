@@ -65,7 +65,8 @@ def price_cases(change: FloatArray, begun: FloatArray) -> FloatArray:
 
     Each case served has one price, unless a customer begins so many that each must be slight, like a daily
     use of an app. Self-service does not count against the cases that staff handle, or merely listing an app
-    would devalue the counter.
+    would devalue the counter. With 8 visits and 48 uses of an app a year, a visit keeps its full price, and a
+    use is worth 14 / 56 of it.
 
     Parameters
     ----------

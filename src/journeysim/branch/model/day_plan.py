@@ -301,7 +301,10 @@ def build_outside_roster(
     day: date,
     get_absentees: Callable[[date], Collection[StaffMemberId]] = lambda _: (),
 ) -> OutsideRoster:
-    """Return the `OutsideRoster` of a group that follows its own shifts, on an open date."""
+    """Return the `OutsideRoster` of a group that follows its own shifts, on an open date.
+
+    A Friday under the scenario's ``closed`` does not cancel the group's Saturday shift.
+    """
     days = count_days_to_reopening(journey, day) or 1
     dates = [day + timedelta(days=number) for number in range(days + 1)]
     following = journey.hours_on(dates[-1])

@@ -112,7 +112,8 @@ class QueueRulesDay(BranchDay):
     def is_full(self, visit: VisitState, queue: QueueState) -> bool:
         """Return whether a queue or its waiting area has no room for another customer.
 
-        Customers who are waiting for a callback take up no room.
+        Customers who are waiting for a callback take up no room. Those in an extra wait take up room in the
+        waiting area.
         """
         line = self.lines[queue.number]
         return len(queue.waiting) - line.callbacks >= queue.plan.capacity or self.is_area_full(
@@ -122,7 +123,8 @@ class QueueRulesDay(BranchDay):
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
         """Add a customer to a queue, and set timers for offering a callback and for calling extra staff.
 
-        The extra staff help once the customer has waited long enough.
+        The extra staff help once the customer has waited long enough. An extra wait does not count towards
+        that time, because more staff could not have shortened it.
         """
         rules, since = self.lines[queue.number].rules, max(self.now, visit.wait_start)
         self.enter_area(visit, rules)
@@ -188,7 +190,7 @@ class QueueRulesDay(BranchDay):
     ) -> None:
         """Start serving a customer who has been called.
 
-        The call counts towards the queue's calling ratio.
+        The call counts towards the queue's calling ratio. So does a service that starts without a wait.
         """
         self.end_wait(visit)
         if (queue := visit.steps[-1].queue) != NONE:
@@ -216,7 +218,10 @@ class QueueRulesDay(BranchDay):
         return super().skip_courtesy(visit)
 
     def empty_queues(self) -> list[VisitState]:
-        """End the waits of all customers, including those who have not yet joined a queue."""
+        """End the waits of all customers, including those who have not yet joined a queue.
+
+        Outstanding callbacks end too.
+        """
         waiting = super().empty_queues()
         delayed = [visit for visit in self.visits if visit in self.waits and self.waits[visit].is_delayed]
         for visit in delayed:
@@ -299,7 +304,11 @@ class QueueRulesDay(BranchDay):
     # -- 14. last ticket and daily quota -------------------------------------------------------------------
 
     def issue_ticket(self, visit: VisitState, rules: LineRules) -> bool:
-        """Issue a queue ticket to a customer who needs one, and return whether the customer is admitted."""
+        """Issue a queue ticket to a customer who needs one, and return whether the customer is admitted.
+
+        A line group shares one quota, which resets with each day's hours. ``before_close`` refers to the
+        day's final closing, not to a midday closure.
+        """
         if rules.ticket_line == NONE or self.has_ticket(visit, rules):
             return True
         day_start, closes = self.draws.day_start, self.plan.day.closes
@@ -379,7 +388,10 @@ class QueueRulesDay(BranchDay):
         line.turn = turn
 
     def count_ahead(self, visit: VisitState, queue: QueueState) -> int:
-        """Count the waiting customers who would be called before a customer who joins a queue now."""
+        """Count the waiting customers who would be called before a customer who joins a queue now.
+
+        At a ratio of 1 VIP to 3 others, the second VIP in line expects up to 6 others to go first.
+        """
         line = self.lines[queue.number]
         if not (calls := line.rules.call_ratio):
             return super().count_ahead(visit, queue)
@@ -439,7 +451,11 @@ class QueueRulesDay(BranchDay):
         return super().renege(visit)
 
     def call_no_show(self, ticket: Ticket, group: GroupState) -> None:
-        """Keep a server busy calling the ticket of a customer who has already left."""
+        """Keep a server busy calling the ticket of a customer who has already left.
+
+        Such a ticket does not count towards the queue's length. Once the branch is closed and empty, the
+        remaining ones are dropped, since nobody works overtime to call an empty room.
+        """
         step, line = ticket.step, self.lines[ticket.step.queue]
         line.tickets.remove(ticket)
         self.count_call(line, ticket.turn)
@@ -500,7 +516,8 @@ class QueueRulesDay(BranchDay):
     def close_overflow_windows(self, queue: QueueState) -> None:
         """Close the extra service windows that opened for a long queue, once nobody is waiting.
 
-        Reserve lines close when their whole line group is empty.
+        Reserve lines close when their whole line group is empty. A reserve line also closes when it is empty
+        and its own server is idle.
         """
         super().close_overflow_windows(queue)
         if not self.count_line_group(queue):
@@ -525,7 +542,10 @@ class QueueRulesDay(BranchDay):
     # -- 19. speed-ups -------------------------------------------------------------------------------------
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """Return the duration, in ticks, of the service that starts now, shortened if the queue is long."""
+        """Return the duration, in ticks, of the service that starts now, shortened if the queue is long.
+
+        Sampled and recorded times are shortened, but not a time that a custom rule has set.
+        """
         ticks = super().get_service_ticks(visit, group)
         if not visit.steps[-1].is_hurried:
             return ticks

@@ -166,7 +166,11 @@ class BranchDay:
         return request
 
     def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Serve or enqueue an arriving customer, or return the reason why they do not join."""
+        """Serve or enqueue an arriving customer, or return the reason why they do not join.
+
+        Of several groups with a free server, the one that lists the queue earliest in ``serves`` takes the
+        customer. Ties go to the first group in the map.
+        """
         for group in queue.groups:
             if group.free > 0 and group.is_serving(queue):
                 self.start_service(visit, group)
@@ -247,6 +251,7 @@ class BranchDay:
         """Apply the staffing changes and breakdowns that are due now, and reassign waiting customers.
 
         All server counts change first, then customers switch lines, then groups take customers in map order.
+        Nobody thus reacts to a counter that is empty only for the instant of a handover.
         """
         for group, change in changes:
             group.rostered, servers = change, max(change.servers + group.added - group.away, 0)
@@ -269,7 +274,10 @@ class BranchDay:
             self.dispatch(group)
 
     def cover_absences(self) -> None:
-        """Assign backup staff to any queue whose regular staff are all absent today."""
+        """Assign backup staff to any queue whose regular staff are all absent today.
+
+        They help however short the queue is, since the first few customers would otherwise wait for nobody.
+        """
         for queue in self.queues:
             thresholds = [
                 group.from_length[queue.number] for group in queue.groups if not group.is_off_roster
@@ -319,7 +327,10 @@ class BranchDay:
         return len(queue.waiting) >= queue.plan.capacity
 
     def balk_or_reject(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Return REJECTED if a customer is turned away, BALKED if they will not queue, or else None."""
+        """Return REJECTED if a customer is turned away, BALKED if they will not queue, or else None.
+
+        A queue is closed once its regular staff have gone home, as backup staff come only for a long queue.
+        """
         plan, waiting = queue.plan, len(queue.waiting)
         if self.is_full(visit, queue) or queue.is_closed:
             return StepOutcome.REJECTED
@@ -418,7 +429,10 @@ class BranchDay:
         return len(self.plan.touchpoint_plans[visit.steps[-1].touchpoint].queues) > 1
 
     def jockey(self, visit: VisitState, line: QueueState) -> None:
-        """Move a customer to another line without restarting their wait."""
+        """Move a customer to another line without restarting their wait.
+
+        As they are already waiting, the line's ``capacity`` is ignored. Results show their last line.
+        """
         self.unlink(visit)
         visit.steps[-1].queue = line.number
         self.enqueue(visit, line)
@@ -547,7 +561,11 @@ class BranchDay:
         return (target - HOLDS_SERVER, True) if target >= HOLDS_SERVER else (target, False)
 
     def release(self, visit: VisitState, target: int, keeps_server: bool) -> None:
-        """Release or hold the server of a finished service, and release any server held until now."""
+        """Release or hold the server of a finished service, and release any server held until now.
+
+        The server calls the next customer before this one can queue again, so nobody jumps the queue by
+        coming straight back.
+        """
         step, held = visit.steps[-1], visit.held
         if step.queue != NONE:
             self.queues[step.queue].in_service -= 1
@@ -593,7 +611,8 @@ class BranchDay:
     def release_server(self, visit: VisitState, step: StepState) -> None:
         """Release the staff member or machine that served a customer, after any wrap-up time.
 
-        A server who is helping another customer is released when that service ends.
+        A server who is helping another customer is released when that service ends. The wrap-up of all steps
+        of a conversation comes at its end, but each counts as work of its own step.
         """
         if step.is_lent:
             step.departed_visit = visit
@@ -627,7 +646,7 @@ class BranchDay:
         """Find a reserved but idle staff member who can take on a back-office task.
 
         Return the step that holds the server, or None. The customer's own server is eligible only if no other
-        server is on duty.
+        server is on duty. The server who has been held longest goes first.
         """
         step = visit.steps[-1]
         if not self.plan.touchpoint_plans[step.touchpoint].is_back:
@@ -681,7 +700,11 @@ class BranchDay:
         return visit.request
 
     def continue_conversation(self, visit: VisitState, before: StepState) -> None:
-        """Start the current step with the reserved server, once that server is back from helping others."""
+        """Start the current step with the reserved server, once that server is back from helping others.
+
+        A conversation is sped up (rule 19) throughout or not at all. Balking and ``shortest_service`` use the
+        mean length of all its steps.
+        """
         step = visit.steps[-1]
         step.queue = before.queue  # the customer is still at the counter of that line
         if before.is_lent:
@@ -722,6 +745,8 @@ class BranchDay:
 
         They leave when the last step ended. Unused patience timeouts may have moved the clock beyond that
         time, and a SimPy clock cannot be put back, so it is replaced.
+
+        A visit that waits for a broken machine thus ends as closed, even with ``at_close: serve``.
         """
         if any(queue.waiting for queue in self.queues):
             steps = [step for visit in self.visits for step in visit.steps]

@@ -264,7 +264,11 @@ class Appointments(StrictModel):
         return self.file is None
 
     def list_slot_times(self, hours: OpeningHours) -> FloatArray:
-        """Return the minutes at which slots begin. All end by closing time, including a midday closure."""
+        """Return the minutes at which slots begin. All end by closing time, including a midday closure.
+
+        The slots of ``per_day`` divide the opening hours equally. With a midday closure, each part of the day
+        gets a whole number of them, in proportion to its length.
+        """
         if (every := self.every_min) is not None:
             times = [np.arange(opens, closes - every + 1, every) for opens, closes in hours.spans]
         else:

@@ -2,7 +2,8 @@
 
 A customer who first hears of an event about their bank moves the share ``severity`` of the way from their
 satisfaction to -1, or to 1 for good news. The change then halves every `HALF_LIFE_MONTHS` months, however
-often the customer visits. The rule and its half-life are assumptions.
+often the customer visits. The rule and its half-life are assumptions. They are not sampled, so that a
+severity chosen to match an observed loss reproduces that loss.
 """
 
 from __future__ import annotations

@@ -46,7 +46,10 @@ class SurveyFit:
 
     @classmethod
     def fit_telling(cls, baseline: OptionState, streams: RandomStreams) -> SurveyFit | None:
-        """Solve for the probabilities of telling from a trial year of visits, if there is a survey."""
+        """Solve for the probabilities of telling from a trial year of visits, if there is a survey.
+
+        With only one of the two shares, good and bad visits are equally likely to be told.
+        """
         if (survey := baseline.market.survey) is None:
             return None
         assumed = baseline.behaviour.word_of_mouth.probability, baseline.behaviour.choosing.by_reputation

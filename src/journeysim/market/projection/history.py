@@ -25,7 +25,11 @@ _HISTORY_VISITS = 12
 def simulate_history(
     option: OptionState, banks: list[ScoredBank], pilot: list[Visits], streams: RandomStreams
 ) -> None:
-    """Initialise everybody's attitude, setbacks and opinions, given each bank's cases in a pilot month."""
+    """Initialise everybody's attitude, setbacks and opinions, given each bank's cases in a pilot month.
+
+    Everybody has up to 12 past visits like today's and average setbacks, and each bank's reputation starts at
+    half its mean visit score.
+    """
     state, lasting = option.state, list(map(_drop_app_uses, pilot))
     samples = build_score_samples(lasting, state)
     banks = [replace(bank, sample=sample) for bank, sample in zip(banks, samples, strict=True)]
