@@ -129,6 +129,7 @@ def _select_joiners(
 
 
 def _admit_joiners(members: Members, joiners: Joiners) -> None:
+    """Put new customers in the state, whose ``months`` count from their first full month with us."""
     members.months_left[joiners.person] = members.form.duration
     members.expected[members.form.duration, JOINED] += joiners.expected
     members.entered += float(joiners.expected.sum())
