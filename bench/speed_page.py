@@ -32,9 +32,8 @@ PAGE_TEMPLATE = """\
 journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core. On a journey of weeks with
 few cases a day, however, it is [slower than a hand-written model](#where-a-hand-written-model-is-faster).
 
-`make bench` measured these figures on {date} (version {version}, {machine}, Python {python}). It also
-checks that journeysim, SimPy and Ciw agree on waits and abandonment. Speeds and ratios vary between
-computers.
+`make bench` measured these figures on {date} (version {version}, {machine}, Python {python}). Speeds
+and ratios vary between computers, and `bench/results/` has further measurements.
 
 ## Compared with other simulators
 
@@ -57,11 +56,8 @@ The [guide's mortgage](../how-to/write-a-map.md#a-journey-of-weeks) has only six
 {weeks_replications} replications of its three options, `journeysim run` takes {weeks_s:.1f} CPU seconds,
 **{weeks_times:.1f} times as long** as the {weeks_textbook_s:.1f} seconds of a textbook SimPy model
 (`bench/textbook_mortgage.py`; medians of three runs on {weeks_date}, including start-up). Each simulated day
-has a fixed cost, which matters little beside a thousand customers but dominates beside six.
-
-The textbook model only counts how the cases end. journeysim also scores every visit and case, records waits,
-backlogs, staff hours and costs by step and by day, gives every option the same customers, computes confidence
-intervals, and saves the run for later questions.
+has a fixed cost, which matters little beside a thousand customers but dominates beside six. The textbook
+model also does less, since it only counts how the cases end.
 
 A hand-written script also wins on any very small job, because each command first loads its libraries and
 validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f} CPU seconds on the mortgage.
@@ -75,17 +71,9 @@ validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f}
 `lunch-hour` simulates 4 options for 24 months, 16 times. The seconds of the examples and of the live page are
 wall-clock times on two cores. Other times are for one process, and a market's year excludes the warm-up.
 Custom rules are timed with a rule that has no effect.
-
-## Noise in the NPV
-
-Because journeysim reports [expected numbers of customers](statistics.md), few replications are needed. With
-the assumptions held fixed, one replication's NPV for an option in `lunch-hour` has a standard deviation of
-{least_sd} to {most_sd} CNY, pooled over {samples} parameter samples and {seeds} seeds. This was measured
-separately, on {noise_date}.
 """
 _LIVE_PAGE_ROWS = (
     "branch panels after a slider move",
-    "first estimate of the year after a slider move",
     "final figures after a slider move",
     "memory of all processes together",
 )
@@ -110,8 +98,6 @@ def load_newest_results(folder: Path = FOLDER / "results") -> dict[str, Any]:
 def render_speed_page(results: dict[str, Any]) -> str:
     """Return the Markdown of the speed page for a set of benchmark results."""
     speeds = compute_throughputs(results)
-    paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
-    pooled = [row for row in paired["noise"] if "pooled_sd" in row]
     weeks = load_newest_results(FOLDER / "results" / WEEKS_RESULTS_FOLDER)
     return PAGE_TEMPLATE.format(
         day_ms=f"{1e6 / results['targets'][0]['customers_per_s']:.1f}",
@@ -130,11 +116,6 @@ def render_speed_page(results: dict[str, Any]) -> str:
         weeks_date=weeks["date"],
         check_s=weeks["check_cpu_s"],
         tasks=_format_rows(_list_tasks(results)),
-        least_sd=f"{round(min(row['pooled_sd'] for row in pooled), -3):,}",
-        most_sd=f"{round(max(row['pooled_sd'] for row in pooled), -3):,}",
-        samples=pooled[0]["samples"],
-        seeds=pooled[0]["seeds"] * len(pooled[0]["sd_by_seed_set"]),
-        noise_date=paired["noise_date"],
     )
 
 
@@ -142,9 +123,6 @@ def _list_tasks(results: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the label and the result of each row of the table of typical tasks."""
     for run in results["runs"]:
         yield get_label(run["what"]), f"{run['seconds']:.1f} s"
-    paired = load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)
-    for each in paired["second_questions"]:
-        yield f"{each['what']}, run second", f"{each['cpu_s'] / each['scratch_cpu_s']:.0%} of the CPU time"
     for market in results["markets"]:
         cost = f"{market['seconds'] / market['years']:.2f} s, {market['peak_mb']:,.0f} MB"
         yield f"a year of a market of {market['people']:,} people", cost

@@ -41,7 +41,7 @@ def test_reference_shows_every_sampled_range() -> None:
                 assert f"{min(ends):g}–{max(ends):g}" in line
 
 
-def test_calculations_on_the_page_match_the_presets() -> None:
+def test_derived_values_of_the_presets_match_their_sources() -> None:
     evidence = load_preset("evidence").behaviour
     large, small = (9, 19, 54, 82), (37, 46, 70, 95)
     ratios = [
@@ -50,7 +50,8 @@ def test_calculations_on_the_page_match_the_presets() -> None:
     for name in PRESETS:
         left = load_preset(name).behaviour.complaints.harm_left
         assert [left.none, left.unresolved, left.slow, left.fast] == pytest.approx(ratios, abs=0.006)
-    assert all(str(percent) in PAGE for percent in large + small)
+        for low, high in zip(large, small, strict=True):
+            assert f"{low} to {high}% of customers bought again" in load_preset(name).text
     word_of_mouth = evidence.word_of_mouth
     assert 6 * word_of_mouth.told_good / word_of_mouth.told_bad == pytest.approx(3)
     # P(told > 20) of a negative binomial of this mean and dispersion; the page and the preset say 13%.

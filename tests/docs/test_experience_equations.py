@@ -1,4 +1,4 @@
-"""The equations and examples of docs/explanation/experience.md and docs/reference/scoring.md."""
+"""The equations and examples of docs/explanation/experience.md, and the exceptions to its rules."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from journeysim.branch.model.plan import StepOutcome
 from journeysim.experience.cases import CaseMemory
 from journeysim.experience.visits import DETRACTOR_THRESHOLD, PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 
-PAGE, EXCEPTIONS = Page("experience.md"), Page("../reference/scoring.md")
+PAGE = Page("experience.md")
 FAILED = Step("counter", outcome=StepOutcome.FAILED)
 
 
@@ -121,7 +121,6 @@ def test_peak_end_and_mean(minutes):
 @pytest.mark.parametrize("minutes", [2, 8])
 def test_wait_for_a_machine_only_replaces_a_better_end(minutes):
     PAGE.states("a working machine is 0.7")
-    EXCEPTIONS.states("only if it is worse than the last moment", "0.25 after a wait of 2", "0.06 after 8")
     expected = min(-0.8 + 1.5 * 0.7, wait_score(1.2 * minutes))
     assert score_visit(Step("machine", minutes)).score[0] == exactly(expected)
 
@@ -156,7 +155,7 @@ def test_worked_example_of_harm():
     after_queue = score_visit(Step("counter", 15)).score[0]
     waiting, staff, _ = score_visit(Step("counter", 15), q=0.2).harm[:, 0]
     PAGE.states(f"the same service gives {shown(after_queue)}")
-    PAGE.states(f"a setback of {waiting:.2f}, blamed on waiting, and an indifference of {staff:.2f}")
+    assert (shown(waiting), shown(staff)) == ("0.95", "0.50")
     assert not score_visit(Step("counter", 8)).harm.any()
 
 
@@ -177,24 +176,27 @@ def test_minor_encounters():
         score_with_greeter(0, kano="linear", service_time="10 s"),
         score_with_greeter(15, kano="attractive"),
     )
-    EXCEPTIONS.states(f"lower it to {shown(guard)}", f"from −0.34 to {shown(greeter)}")
+    PAGE.states("bad enough to be the peak", "a greeting by a person can also count in the visit's favour")
+    assert shown(guard) == "0.09"  # 0.60 without the guard
+    assert shown(greeter) == "−0.28"  # -0.34 without the greeter
 
 
 @pytest.mark.parametrize(("at_machine", "felt"), [(1, 8), (2, 10)])
 def test_a_minute_at_a_machine_goes_unnoticed(at_machine, felt):
-    EXCEPTIONS.states("a wait of 8 minutes, but 2 and 8 as a wait of 10")
     found = score_visit(Step("machine", at_machine), Step("counter", 8))
     assert found.score[0] == exactly(visit_score(wait_score(1.2 * felt), TELLER))
 
 
 def test_steps_show_their_own_waits():
     found = score_visit(Step("counter", 5), Step("adviser", 5))
-    EXCEPTIONS.states(f"show as {shown(found.wait_moment[1])}", f"wait scores {shown(-found.harm[0, 0])}")
+    assert shown(found.wait_moment[1]) == "0.42"
+    assert shown(found.harm[0, 0]) == "0.50"
 
 
 def test_turning_from_a_failed_app_to_staff():
     found = score_visit(Step("app", outcome=StepOutcome.FAILED), Step("counter"))
-    EXCEPTIONS.states(f"0.24 × 0.5 + 0.07 = {found.harm.sum():.2f}", f"0.60 scores {shown(found.score[0])}")
+    assert found.harm.sum() == exactly(0.24 * 0.5 + 0.07)
+    assert shown(found.score[0]) == "0.08"
 
 
 def serve(minutes=2, **keys):
@@ -241,7 +243,7 @@ def score_case(monkeypatch):
 
 
 def test_worked_example_of_a_failure_in_one_visit():
-    PAGE.states("| at once | 0.8 × 0.3 = 0.24 | 0.31, after 0.05 for effort |", "| never | 0.80 | −0.62")
+    PAGE.states("0.31 if it is put right at once", "−0.62 if it never is")
     PAGE.states("A failed service scores −0.8", "0.05 for each failure")
     repaired, never = score_visit(FAILED, Step("counter")), score_visit(FAILED)
     assert repaired.harm[:, 0] == exactly([0, 0.8 * 0.3, 0])
@@ -252,18 +254,15 @@ def test_worked_example_of_a_failure_in_one_visit():
 
 
 @pytest.mark.parametrize(
-    ("days", "left", "row"),
-    [
-        (1, 0.8 * 0.5, "| next day | 0.8 × 0.5 ="),
-        (8, 0.8 * (1 - 0.5 * (1 - OVERDUE)), f"accepting 5 | 0.8 × (1 − 0.5 × {1 - OVERDUE:.2f}) ="),
-    ],
+    ("days", "left", "when"),
+    [(1, 0.8 * 0.5, "the next day"), (8, 0.8 * (1 - 0.5 * (1 - OVERDUE)), "after 8 days")],
 )
-def test_worked_example_of_a_later_repair(score_case, days, left, row):
+def test_worked_example_of_a_later_repair(score_case, days, left, when):
     first = serve(failure_rate=1, if_failed="home")
     score, harm = score_case({"first": first, "home": {"next": come_back(days)}, "second": serve()})
     assert harm == exactly([0, left, 0])
     assert score == exactly(GOOD_VISIT - left)
-    PAGE.states(f"{row} {left:.2f} | {score:.2f} |".replace("-", "−"))
+    PAGE.states(f"{shown(score)} {when}")
 
 
 def test_a_case_is_its_service_less_its_setbacks(score_case):
@@ -324,7 +323,7 @@ def test_days_and_forms_share_one_logarithm(score_case):
 
 @pytest.mark.parametrize("second", [{}, serve(kano="attractive")], ids=["closing message", "extra"])
 def test_days_that_do_not_count(score_case, second):
-    EXCEPTIONS.states("a closing message that cannot bring a loss", "an extra (`kano: attractive`)")
+    PAGE.states("a closing message that cannot bring a loss", "a final `attractive` step")
     _, harm = score_case({"first": serve(next=come_back(8, accepted=None)), "second": second})
     assert harm[0] == 0
 
@@ -339,7 +338,7 @@ def test_a_broken_promise(score_case, own, late):
 
 
 def test_bad_news(score_case):
-    PAGE.states("such as a letter, scores 0.25", "`score` of −0.6 is a setback of 0.6 − 0.25 = 0.35")
+    PAGE.states("such as a letter, scores 0.25", "takes the score of a message (0.25) below 0")
     refusal = serve(next=[{"to": "leave", "outcome": "refused"}])
     outcomes = {"refused": {"kind": "loss", "score": -0.6}}
     score, harm = score_case({"first": serve(next=come_back(1)), "second": refusal}, outcomes=outcomes)
@@ -353,7 +352,7 @@ def test_bad_news(score_case):
     ids=["message", "short call", "longer call", "visit"],
 )
 def test_messages_and_calls(score_case, between, delays, contacts):
-    EXCEPTIONS.states(f"one setback of {OVERDUE:.2f} if a text", "a four-minute call is a further contact")
+    PAGE.states(f"one setback of {OVERDUE:.2f} if a text", "lasts at most three minutes")
     first, between = serve(next=come_back(8, "between")), between | {"next": come_back(8)}
     _, harm = score_case({"first": first, "between": between, "second": serve()})
     effort = contacts * 0.07
@@ -363,7 +362,8 @@ def test_messages_and_calls(score_case, between, delays, contacts):
 def test_ending_without_a_contact(score_case):
     outcomes = {"refused": {"kind": "loss", "score": -0.6}}
     score, _ = score_case({"first": serve(next="decision"), "decision": decide_after(1)}, outcomes=outcomes)
-    EXCEPTIONS.states(f"falls from 0.60 to {shown(score)}")
+    PAGE.states("scored as if a message had brought the news")
+    assert shown(score) == "−0.04"
 
 
 def test_a_delay_that_was_due_anyway_counts_in_full(score_case):
@@ -371,4 +371,3 @@ def test_a_delay_that_was_due_anyway_counts_in_full(score_case):
     _, harm = score_case({"first": first, "home": {"next": come_back(8)}, "second": serve()})
     together = time_cost(8, 0.07)
     assert harm == exactly([OVERDUE + together - 0.07, 0.4, 0.07])
-    EXCEPTIONS.states(f"0.40 for the failure, {OVERDUE:.2f} for the overdue delay and {together:.2f} for its")

@@ -3,6 +3,10 @@
 A visit's score depends on its wait only through the ratio of the wait to the customer's acceptable wait. One
 short simulation of the branch, scored at a grid of these ratios, therefore predicts the share of satisfied
 customers for any lognormal distribution of acceptable waits and any threshold. A likelihood picks them.
+
+Ratings cannot show whether customers accept little or overestimate how long they waited, since both give the
+same scores. The acceptable wait is therefore fitted for a fixed ``waiting.overestimation``, and neither is
+sampled.
 """
 
 from __future__ import annotations

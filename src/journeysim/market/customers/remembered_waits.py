@@ -5,6 +5,9 @@ more often. Each wait is therefore replaced by the part that congestion on arriv
 cannot choose (an instrumental variable). A customer remembers a moving average of these waits, and the
 hazard ratio is the factor by which each remembered minute multiplies the hazard of leaving the bank.
 
+Where many abandon, simulated customers can show a ratio just below 1, as if waiting kept them, because those
+who give up never meet an indifferent employee.
+
 References
 ----------
 Cox (1972), Regression models and life-tables, with Breslow's (1974) treatment of ties.

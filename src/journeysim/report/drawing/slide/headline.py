@@ -1,4 +1,10 @@
-"""The headline of a comparison, which is the answer's main difference in the figures of the slide."""
+"""The headline of a comparison, which is the answer's main difference in the figures of the slide.
+
+It is the largest difference that the answer's opening sentences state, or else the next in its ranking.
+Slight changes do not lead, and minutes of queueing in a journey of days count only if those sentences state
+them. A backlog that starts or stops growing comes first, and a large change in the other direction follows
+after "but".
+"""
 
 from __future__ import annotations
 
