@@ -117,7 +117,8 @@ def log(tmp_path):
 
 def test_answer_says_when_the_baseline_adds_returns_to_records(load, log):
     def warns(*args, **keys):
-        return any("twice" in each for each in list_map_warnings(load(*args, **keys)))
+        note = "count them twice; remove these, or lower arrivals.volume_factor"
+        return any(note in each for each in list_map_warnings(load(*args, **keys)))
 
     assert warns(sections=log, if_abandoned=HALF_RETURN)
     assert not warns(if_abandoned=HALF_RETURN)

@@ -258,3 +258,4 @@ def test_answer_names_pooled_backlogs_and_a_removed_step_with_files(minutes, is_
     text = " ".join(str(run(bank, jobs=1, steps=False)).split())
     assert ("summed over the branches" in text) == is_pooled
     assert "removes or renames a step with files" in text
+    assert "keep the step's name, or read open_cases_growth_per_day" in text

@@ -71,7 +71,11 @@ class ChangeText(NamedTuple):
 
 
 def describe_changes(scenario: Scenario, option: Option) -> list[ChangeText]:
-    """Return both forms of each change that an option makes to the baseline."""
+    """Return both forms of each change that an option makes to the baseline.
+
+    If an option changes a headcount and a break, or replaces a whole group, the words may name only the
+    headcount, although everything is simulated.
+    """
     return list(map(word_change, compare_definitions(scenario, scenario.baseline_option, option)))
 
 

@@ -124,14 +124,16 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "cases_stranded": Phrase(
         gettext_noop(
-            "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished"
+            "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished; "
+            "add their value by hand"
         ),
         priority=Priority("unsound", 190),
     ),
     "files_dropped": Phrase(
         gettext_noop(
             "{option} removes or renames a step with files: they count as done on the first day, but not as "
-            "a fall in the backlog, so its growth is too high"
+            "a fall in the backlog, so its growth and any gain from them are too high; keep the step's name, "
+            "or read open_cases_growth_per_day"
         ),
         priority=Priority("always", 100),
     ),
@@ -144,8 +146,8 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "open_cases_unsteady": Phrase(
         gettext_noop(
-            "the NPV of {option} can be far off: cases still open after three years are valued as in a "
-            "steady process, despite a growing backlog or a late change"
+            "the NPV of {option} can be far off, because open cases are valued as in a steady process; with "
+            "a growing backlog, judge by the outcome value a year, and make any late change earlier"
         ),
         priority=Priority("unsound", 180),
     ),

@@ -168,7 +168,10 @@ def _has_period(scenario: Scenario) -> bool:
 
 
 def _count_sampled_months(scenario: Scenario, months: int, visits: float) -> int:
-    """Return how many of a market's months to replay. With a period, the first cannot stand for the rest."""
+    """Return how many of a market's months to replay. With a period, the first cannot stand for the rest.
+
+    Beyond `_MAX_PERIOD_VISITS`, a slide's rows and the shape of its curve still cover only the first months.
+    """
     most_months, most_visits = (
         (months, _MAX_PERIOD_VISITS) if _has_period(scenario) else (_MAX_MONTHS, _MAX_MARKET_VISITS)
     )
