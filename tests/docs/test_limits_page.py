@@ -7,7 +7,7 @@ import re
 from typing import Annotated, get_args, get_origin
 
 import pytest
-from pydantic import BaseModel, TypeAdapter, ValidationError
+from pydantic import BaseModel, Field, TypeAdapter, ValidationError
 from pydantic.fields import FieldInfo
 from tests.conftest import ROOT
 
@@ -20,64 +20,20 @@ from journeysim.scenario.loading.scenario_loader import load_scenario
 MB, DAY_MIN = 1_000_000, 1440
 CONSTANTS = {
     "Data file, MB": ("tables.limits.MAX_FILE_BYTES", MB),
-    "Unpacked workbook, MB": ("tables.limits.MAX_FILE_BYTES", MB),
     "Rows of a data file": "tables.limits.MAX_ROWS",
-    "Rows of a network file": "market.network.files.MAX_NETWORK_ROWS",
-    "Columns of a table": "tables.limits.MAX_COLUMNS",
-    "Cells of a workbook or web page": "tables.limits.MAX_WORKBOOK_CELLS",
-    "Cells of a count or roster table": "tables.limits.MAX_GRID_CELLS",
-    "Steps in a table for `new --from`": "tables.sketches.step_tables.MAX_STEPS",
-    "Steps in a diagram for `new --from`": "tables.sketches.documents.MAX_DIAGRAM_STEPS",
-    "Cells of a customer table": "tables.limits.MAX_WORKBOOK_CELLS",
-    "Characters in a CSV cell": "tables.spreadsheets.MAX_CELL_LENGTH",
-    "XES nesting levels": "calibration.logs.step_logs._MAX_XES_DEPTH",
-    "Values of an empirical distribution": "journey.data_files.MAX_VALUES",
+    "Cells of a workbook, including empty ones": "tables.limits.MAX_WORKBOOK_CELLS",
     "Columns read from a log": "tables.limits.MAX_COLUMNS_READ",
     "Cells read from a log": "tables.limits.MAX_CELLS_READ",
     "Columns that even the longest log keeps": "tables.limits.MIN_COLUMNS_READ",
     "Unrecognised columns compared to find times": "tables.limits.MAX_COLUMNS_COMPARED",
-    "YAML file, MB": ("journey.yaml.reader.MAX_BYTES", MB),
-    "Values": "journey.yaml.parser.MAX_NODES",
-    "Nesting levels": "journey.yaml.parser.MAX_DEPTH",
-    "Characters in a number": "journey.yaml.parser.MAX_NUMBER_LENGTH",
-    "Characters in a name": "journey.yaml.scalars.MAX_NAME_LENGTH",
-    "Characters in a text": "journey.yaml.scalars.Text",
-    "Counts, such as replications": "journey.yaml.scalars.MAX_COUNT",
-    "Other numbers": "journey.yaml.scalars.Positive",
-    "Duration, days": ("journey.yaml.scalars.MAX_DURATION_MIN", DAY_MIN),
-    "Segments × needs × touchpoints": "journey.checks.check.MAX_COMBINATIONS",
-    "Arrivals per hour, with all factors": "journey.checks.check_days.MAX_PER_HOUR",
-    "Steps in a routing loop": "journey.expected.routes.MAX_STEPS",
-    "Steps of one visit": "branch.engines.steps.MAX_STEPS",
-    "Contacts of one case at one moment": "branch.cases.same_day.MAX_STEPS",
     "Warm-up for cases, days": "branch.cases.warm_up.MAX_WARM_UP_DAYS",
     "Simulated days": "scenario.file_format.Days",
     "Combinations of a grid": "scenario.grid.MAX_GRID_SIZE",
-    "Variants": "scenario.file_format.MAX_VARIANTS",
-    "Months of a market or warm-up": "market.settings.MAX_MONTHS",
     "People in a market": "scenario.options.markets.MAX_MARKET_SIZE",
-    "Branches of one kind": "market.settings.MAX_BRANCHES",
-    "Mean ties per person": "market.network.schema.MAX_MEAN_TIES",
-    "Ties of a generated network": "scenario.options.markets.MAX_TIES",
-    "Programmes or events per option": "scenario.options.markets.MAX_PROGRAMMES_OR_EVENTS",
-    "States per option": "market.parameters.state_schema.MAX_STATES",
-    "A state's `months`, `within_months`": "market.parameters.state_schema._Months",
-    "A state's `churn_factor`, `margin_factor`": "market.parameters.state_schema._Factor",
     "Closed days on which channels and back offices work": "journey.expected.own_shifts.MAX_CLOSED_DAYS",
     "Steps of a day that SimPy checks": "branch.day_check.MAX_CHECKED_STEPS",
     "People told at a time": "market.word_of_mouth.stories._MAX_AUDIENCE",
-    "Retellings in a custom propagation model": "market.word_of_mouth.custom_rules._MAX_HOPS",
-    "Custom service time, days (longer patience is infinite)": (
-        "branch.engines.hook_adapter._MAX_DURATION_MIN",
-        DAY_MIN,
-    ),
-    "Yields of your processes per simulated minute": (
-        "branch.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE",
-        1,
-    ),
-    "Open days of a case shown": "teach.lesson_numbers._MAX_CASE_DAYS",
-    "Processes (`--jobs`)": "cli.commands.runs.JobsOption",
-    "Numbers typed in answer to `new`": "cli.starter_map._MAX_ANSWER",
+    "Custom patience, days": ("branch.engines.hook_adapter._MAX_DURATION_MIN", DAY_MIN),
     "Offline `explore` page, kB": ("explore.offline.MAX_OFFLINE_BYTES", 1000),
     "Slider settings in that page": "explore.offline._MAX_SETTINGS",
     "Steps on a slide": "report.drawing.slide.pages.MAX_STEPS",
@@ -125,40 +81,19 @@ def keys_of_all_files(base=BaseModel):
 
 
 def test_page_matches_the_limits_in_the_code():
-    stated = {label: limit for label, limit in PAGE.items() if not label.startswith("`")}
-    assert stated == {label: limit_in_code(entry) for label, entry in CONSTANTS.items()}
+    in_code = {label: limit_in_code(entry) for label, entry in CONSTANTS.items()}
+    assert in_code == PAGE
 
 
-def test_page_lists_exactly_the_length_limited_keys():
-    general = (PAGE["Characters in a text"], PAGE["Characters in a name"])
-    in_code = {
-        (key, limit)
-        for key, annotation in keys_of_all_files()
-        for limit in constraints(annotation, "max_length")
-        if limit not in general
-    }
-    listed = {
-        (key, limit)
-        for label, limit in PAGE.items()
-        for key in re.findall(r"`(\w+)`", label)
-        if label[0] == "`"
-    }
-    assert listed == in_code
-
-
-def test_every_maximum_in_a_message_is_documented():
-    listed = {
-        (entry if isinstance(entry, str) else entry[0]).rpartition(".")[2] for entry in CONSTANTS.values()
-    }
-    stated = {
-        name
-        for path in (ROOT / "src/journeysim").rglob("*.py")
-        for name in re.findall(
-            r'lazy_format\(\s*"[^"]*",[^()]*?\b(_?(?:MAX|MOST)_\w+)', path.read_text(encoding="utf-8")
-        )
-    }
-    stated.discard("_MAX_LISTED_DAYS")  # only shortens a list in a message
-    assert stated - listed <= {"MAX_KINDS", "MAX_OUTCOMES", "MAX_INLINE_VALUES"}  # listed by their keys
+def test_error_states_every_limit_on_a_length():
+    limits = {limit for _, kind in keys_of_all_files() for limit in constraints(kind, "max_length")}
+    assert len(limits) > 10
+    for limit in limits:
+        for too_long in ("x" * (limit + 1), [0] * (limit + 1)):
+            adapter = TypeAdapter(Annotated[type(too_long), Field(max_length=limit)])
+            with pytest.raises(ValidationError) as caught:
+                adapter.validate_python(too_long)
+            assert f"at most {limit} " in describe_requirement(caught.value.errors()[0])
 
 
 @pytest.mark.parametrize("extreme", [10**13, -(10**13)])

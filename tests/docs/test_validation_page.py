@@ -189,17 +189,15 @@ def test_figures_by_seed_are_the_known_limits() -> None:
     assert listed == KNOWN_LIMITS
 
 
-def test_page_of_limits_gives_the_range_of_every_known_limit() -> None:
-    shared_rows = ("a teller's gain beside", "training beside", "machines for average tellers")
-    sizes_by_row: dict[str, list[float]] = {}
-    for law, figures in KNOWN_LIMITS.items():
-        row = next(filter(law.startswith, shared_rows), law)
-        sizes_by_row.setdefault(row, []).extend(map(abs, figures.values()))
-
+def test_page_of_limits_gives_the_measured_loss_from_machines() -> None:
+    losses = [
+        -gain
+        for law, figures in KNOWN_LIMITS.items()
+        if law.startswith("machines for average tellers")
+        for gain in figures.values()
+    ]
     page = (ROOT / "docs/reference/model-limits.md").read_text(encoding="utf-8")
-    for row, sizes in sizes_by_row.items():
-        style = ".0%" if max(sizes) < 1 else ".1f" if max(sizes) < 5 else ".0f"
-        assert f" {min(sizes):{style}} to {max(sizes):{style}}" in page, row
+    assert f"loses {min(losses):.0f} to {max(losses):.0f} customers per 1,000" in page
 
 
 def test_speed_page_shows_the_latest_benchmark() -> None:

@@ -9,7 +9,7 @@ from tests.conftest import ROOT
 import journeysim
 from journeysim import formulas
 
-PAGE = (ROOT / "docs/reference/model-limits.md").read_text(encoding="utf-8")
+README = (ROOT / "tests/theory/README.md").read_text(encoding="utf-8")
 
 
 def solve_blocking_wait_min(arrivals_per_min, service_min, places, limit=80):
@@ -32,7 +32,7 @@ def test_leaving_out_blocking_underestimates_the_wait_as_stated():
     exact = solve_blocking_wait_min(18 / 60, 2, places=2)
     unblocked = 2 * formulas.erlang_c(18, 2, 1).wait_mean_min
     assert exact == pytest.approx(7.15, abs=0.01)
-    assert f"the total wait is {unblocked:.1f} minutes instead of {exact:.1f}" in PAGE
+    assert f"the total wait is {unblocked:.1f} minutes instead of {exact:.1f}" in README
 
 
 @pytest.mark.slow
