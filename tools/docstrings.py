@@ -97,6 +97,20 @@ def read_field_docstrings(kind: type) -> str:
     return "\n".join(["\n\nAttributes\n---", *items]) if items else ""
 
 
+def select_attributes(docstring: str, names: list[str]) -> str:
+    """Return a class's description with these attributes alone, in place of all its sections."""
+    (_, description), *sections = _split_sections(docstring)
+    meanings = {
+        name: " ".join(meaning.split())
+        for title, text in sections
+        if title in _LIST_SECTIONS
+        for described, meaning in _split_items(text)
+        for name in described
+    }
+    items = [f"{name} : {meanings[name]}" for name in names]
+    return "\n".join([description, "\nAttributes\n---", *items])
+
+
 def _split_sections(docstring: str) -> list[tuple[str, str]]:
     """Return the title and text of each section. The first, which is the description, has no title."""
     parts = ["", *re.split(r"^(\w[\w ]*)\n-{3,}$", docstring, flags=re.MULTILINE)]

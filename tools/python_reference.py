@@ -17,7 +17,13 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
-from tools.docstrings import format_docstring, format_signature, format_type, read_field_docstrings
+from tools.docstrings import (
+    format_docstring,
+    format_signature,
+    format_type,
+    read_field_docstrings,
+    select_attributes,
+)
 
 FOLDER = Path(__file__).resolve().parent.parent / "docs" / "reference"
 
@@ -105,11 +111,22 @@ PAGES = {
     ),
     "python-searches.md": Page(
         "Python: searches",
-        "The four searches are named after [their commands](../how-to/search.md). Each result prints its "
-        "answer, and has `to_pandas` and `plot`.",
+        "The four searches in `journeysim.search` are named after their commands, which the guides to "
+        "[`optimise` and `best`](../how-to/search.md), [`roster`](../how-to/roster.md) and "
+        "[`sensitivity`](../how-to/sensitivity.md) explain. Each result prints its answer, and has "
+        "`to_pandas` and `plot`. In a result, an `Estimate` has a `mean` and a `Difference` a `difference`, "
+        "each with a 95% confidence interval from `low` to `high`. A `Comparison` holds a `Difference` as "
+        "its `difference`, and is significant if `real` is true.\n\n"
+        "The module's other names are steps of these searches. They keep working, and `help()` describes "
+        "them.",
         {
             "The searches": "search.optimise search.best search.roster search.sensitivity",
-            "Single steps and results": "search search.* running.Execution",
+            "Their arguments": "search.usual_metric search.usual_lead search.SelectionRule search.Target "
+            "running.Execution",
+            "Results of optimise": "search.Golden search.Gain search.Spending search.Step search.Change",
+            "Results of best and roster": "search.Selected search.Staffing",
+            "Results of sensitivity": "search.Sensitivity search.Swing search.End search.Unknowns "
+            "search.Unknown",
         },
     ),
 }
@@ -121,14 +138,33 @@ CHOSEN_MEMBERS = {
     "utils.results.PlottedResult": "plot to_pandas",
     "explore.sliders.Slider": "",
     "running.Execution": "",
+    "search.SelectionRule": "",
+    "search.Target": "",
+    "search.Golden": "screening ranking fresh confirmed ahead currency point by_cost",
+    "search.Gain": "notch worth net_value loses_successes worth_per_cost pays",
+    "search.Spending": "budget tried steps cheapest run purchases is_confirmed cost metric currency",
+    "search.Step": "change cost gain",
+    "search.Change": "name entry cost_is_assumed",
+    "search.Selected": "best equals close guaranteed fresh folder estimate versus_baseline guarantee "
+    "document",
+    "search.Staffing": "journey patches served_in_time to_match_today run rosters amounts_per_week "
+    "people_needed keeps_today missed missed_today nearly_met document",
+    "search.Sensitivity": "metric option middle swings left_out unknowns run table",
+    "search.Swing": "title path middle low high most sure",
+    "search.End": "text clipped value change p_adjusted real",
+    "search.Unknowns": "numbers chance",
+    "search.Unknown": "name what path setting gap",
 }
-"""Classes of which only these members are documented."""
+"""Classes of which only these members are documented.
+
+If fields are among them, the class is a result that users only read, and is shown without its constructor.
+"""
 WITHOUT_CONSTRUCTOR = {
     "Animation", "BranchHandle", "Journey", "PlottedResult", "Run", "Scenario", "Slider", "Traces",
     "VariantComparison",
 }  # fmt: skip
 """Classes whose instances only journeysim creates."""
-PACKAGES = {"calibration", "report", "search"}
+PACKAGES = {"calibration", "report"}
 """Modules whose docstrings also describe their files to contributors, which the reference leaves out."""
 _MEMBER_TYPES = (FunctionType, classmethod, staticmethod, property, cached_property)
 
@@ -191,6 +227,12 @@ def _expand(path: str, listed: list[Any]) -> list[str]:
     return [f"{prefix}.{name}" for name in names if not name.startswith("_")]
 
 
+def _list_chosen_fields(path: str, kind: type) -> list[str]:
+    """Return those of a class's `CHOSEN_MEMBERS` that are fields of a dataclass."""
+    fields = getattr(kind, "__dataclass_fields__", {})
+    return [name for name in CHOSEN_MEMBERS.get(path, "").split() if name in fields]
+
+
 def _list_members(path: str, kind: type, documented: list[Any]) -> dict[str, Any]:
     """Return a class's public methods and properties, except those described under a base class."""
     members: dict[str, Any] = {}
@@ -199,7 +241,9 @@ def _list_members(path: str, kind: type, documented: list[Any]) -> dict[str, Any
             break
         members |= {name: value for name, value in vars(base).items() if name not in members}
     if path in CHOSEN_MEMBERS:
-        return {name: inspect.getattr_static(kind, name) for name in CHOSEN_MEMBERS[path].split()}
+        fields = _list_chosen_fields(path, kind)
+        names = [name for name in CHOSEN_MEMBERS[path].split() if name not in fields]
+        return {name: inspect.getattr_static(kind, name) for name in names}
     return {
         name: value
         for name, value in sorted(members.items())
@@ -267,9 +311,10 @@ def _read_module_docstring(path: str, module: ModuleType) -> str:
 def _format_class(entry: Entry, docstring: str, entries: dict[str, Entry]) -> Iterator[str]:
     """Yield the paragraphs that say how to create an instance of a class, and what it inherits."""
     kind, name = entry.value, f"journeysim.{entry.path}"
+    is_result = entry.name in WITHOUT_CONSTRUCTOR or _list_chosen_fields(entry.path, kind)
     if issubclass(kind, Enum):
         yield f"`{name}` is an enumeration of {', '.join(f'`{member.name}`' for member in kind)}."
-    elif entry.name in WITHOUT_CONSTRUCTOR or not inspect.isfunction(kind.__init__):
+    elif is_result or not inspect.isfunction(kind.__init__):
         yield f"```python\n{name}\n```"
     else:
         yield format_signature(name, kind.__init__, docstring, is_constructor=True)
@@ -287,6 +332,8 @@ def _format_entry(entry: Entry, entries: dict[str, Entry]) -> Iterator[str]:
         docstring = _read_module_docstring(entry.path, value)
     elif inspect.isclass(value):
         docstring += read_field_docstrings(value)
+        if fields := _list_chosen_fields(entry.path, value):
+            docstring = select_attributes(docstring, fields)
         function = value.__init__ if inspect.isfunction(value.__init__) else None
         yield from _format_class(entry, docstring, entries)
     elif isinstance(entry.value, property | cached_property):

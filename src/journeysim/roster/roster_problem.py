@@ -412,7 +412,7 @@ def compute_weekly_pay(journey: Journey, dates: Iterable[date]) -> WeeklyPay:
 
 @dataclass(frozen=True, repr=False)
 class Staffing(PlottedResult, HintsAtNames):
-    """The cheapest staff schedule found, as returned by `staff`.
+    """The cheapest staff schedule found, as returned by `journeysim.search.roster`.
 
     Parameters
     ----------
