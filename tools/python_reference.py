@@ -86,14 +86,14 @@ PAGES = {
     "python-calibration.md": Page(
         "Python: calibration",
         "The first three functions do the work of `journeysim fit` and `journeysim fit-churn`, and read the "
-        "files described in [Input tables](records.md). The others give access to single steps of a fit or "
+        "files described in [Your own data](records.md). The others give access to single steps of a fit or "
         "a backtest.",
         {"Fitting": "read_log maps_from_log fit_churn", "Single steps": "calibration calibration.*"},
     ),
     "python-rules.md": Page(
         "Python: custom rules",
         "[The guide to custom rules](../how-to/custom-rules.md) has worked examples of these classes, and "
-        "[Rules and processes](extensions.md) says what a rule may do.",
+        "[Special cases](extensions.md) says what a rule may do.",
         {
             "In the branch": "OwnRules VisitSoFar BranchHandle",
             "In the market": "MarketRules MarketMonth Exposures Customers",
