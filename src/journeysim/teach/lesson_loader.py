@@ -2,6 +2,7 @@
 
 A lesson is converted to two scenarios: a single day without a market, and the following year with a market.
 Maps, changes, behaviours and markets are therefore validated by the same code as in any scenario.
+Only the year samples the uncertain assumptions, whereas the day uses fixed ones.
 """
 
 from __future__ import annotations

@@ -40,6 +40,7 @@ def compute_lifetime_values(
     After the simulated months, churn is that of the baseline's last year plus the option's recent difference,
     to the extent that the option still applies. Margins after the third year are those of the third year.
     Once an option has ended and the third year is over, customers leave and earn as in the baseline.
+    A lasting change keeps its mean strength of the third year, so one that begins only then is undervalued.
 
     Parameters
     ----------

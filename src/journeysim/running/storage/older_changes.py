@@ -1,7 +1,9 @@
 """The changes in a run that was saved by 1.0.0 or earlier, some of which are now read differently.
 
 Where a plain value says what was simulated, it takes the change's place, and a note gives both. Other such
-changes are only named, because the former arithmetic is not kept.
+changes are only named, because the former arithmetic is not kept. An option of a grid is displayed under the
+plain value too, so that ``+1 min`` becomes ``1 min``, but keeps its name in ``--json`` and the stored tables.
+There is no note on a shared value that ``--set`` then adjusted, because 1.0.0 saved only the adjustment.
 """
 
 from __future__ import annotations

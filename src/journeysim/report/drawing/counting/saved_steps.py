@@ -1,4 +1,8 @@
-"""A ledger of cases made from the saved steps of a run that cannot be simulated again."""
+"""A ledger of cases made from the saved steps of a run that cannot be simulated again.
+
+A picture drawn from it finds its worst point by today's rule, and so can name another step than the tables of
+a run from before 0.9.0.
+"""
 
 from __future__ import annotations
 
