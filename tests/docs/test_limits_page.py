@@ -22,6 +22,14 @@ CONSTANTS = {
     "Data file, MB": ("tables.limits.MAX_FILE_BYTES", MB),
     "Rows of a data file": "tables.limits.MAX_ROWS",
     "Cells of a workbook, including empty ones": "tables.limits.MAX_WORKBOOK_CELLS",
+    "Rows of a network file": "market.network.files.MAX_NETWORK_ROWS",
+    "Cells of a count or roster table": "tables.limits.MAX_GRID_CELLS",
+    "Steps in a table for `new --from`": "tables.sketches.step_tables.MAX_STEPS",
+    "Segments or needs in a map": "journey.yaml.scalars.MAX_KINDS",
+    "Any number in a YAML file": "journey.yaml.scalars.Positive",
+    "Yields of your processes per simulated minute": (
+        "branch.simpy_engine.user_processes.MAX_YIELDS_PER_MINUTE"
+    ),
     "Columns read from a log": "tables.limits.MAX_COLUMNS_READ",
     "Cells read from a log": "tables.limits.MAX_CELLS_READ",
     "Columns that even the longest log keeps": "tables.limits.MIN_COLUMNS_READ",

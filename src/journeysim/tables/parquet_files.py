@@ -30,7 +30,8 @@ def stream_parquet(path: Path, table: pl.DataFrame | pl.LazyFrame) -> None:
 def keep_parts_beside(output: Path) -> Iterator[KeepPart]:
     """Yield a function that moves parts of an output to temporary files, which last as long as the block.
 
-    They are on the output's disk, because the system's temporary folder may be in memory.
+    They are on the output's disk, because the system's temporary folder may be in memory. That disk needs
+    room for both the parts and the output.
     """
     numbers = count()
 

@@ -703,7 +703,8 @@ class BranchDay:
         """Start the current step with the reserved server, once that server is back from helping others.
 
         A conversation is sped up (rule 19) throughout or not at all. Balking and ``shortest_service`` use the
-        mean length of all its steps.
+        mean length of all its steps. While the server approves someone else's work, the customer waits
+        without abandoning.
         """
         step = visit.steps[-1]
         step.queue = before.queue  # the customer is still at the counter of that line

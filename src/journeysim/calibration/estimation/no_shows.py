@@ -102,7 +102,7 @@ def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
 def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
     """Estimate the time that staff lose calling an absent customer, from the pauses between services.
 
-    This method is for logs that do not record such calls.
+    This method is for logs that do not record such calls, and requires the server's name.
 
     After a waiting customer has been called, the next ticket goes to the next server who finishes. That
     server's pause is compared between tickets whose holder had left and tickets whose holder came. The pauses

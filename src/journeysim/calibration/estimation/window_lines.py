@@ -170,7 +170,7 @@ def count_open_windows(
     """Replace the headcount of the groups at separate lines with the number of open windows.
 
     A wait at one window says nothing about the others. A window therefore counts as open unless it served
-    nobody for longer than chance explains, while customers queued elsewhere.
+    nobody for longer than chance explains, while customers queued elsewhere. Short breaks thus go unnoticed.
 
     Parameters
     ----------

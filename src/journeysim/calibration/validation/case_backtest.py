@@ -336,7 +336,11 @@ class CaseVerdict:
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether chance could explain all the large differences between the simulation and the log."""
+        """Whether chance could explain all the large differences between the simulation and the log.
+
+        To reject a map, an error must exceed its confidence interval, three standard errors across days and
+        three standard deviations of the replications.
+        """
         return all(self._may_be_chance(name, error) for name, error in self._large_errors.items())
 
     def _may_be_chance(self, name: str, error: Estimate) -> bool:

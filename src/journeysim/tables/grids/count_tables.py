@@ -127,7 +127,8 @@ class CountGrid:
     def per_hour_on(self, day: date) -> tuple[tuple[int, float], ...]:
         """Return the hourly customer arrival rate throughout one date, as a step function.
 
-        Gaps are filled with the weekday's mean.
+        Gaps are filled with the weekday's mean. A time that is unknown on every such weekday keeps the rate
+        of the time before.
         """
         same_weekday = self.by_weekday.get(day.weekday(), [])
         own = self.counts.get(day, {})

@@ -113,7 +113,10 @@ def _remove_words(text: str, kind: str) -> str:
 
 
 def _parse_heading(heading: str) -> _Heading | None:
-    """Split a heading into a stage and a role, or return None if it is about something else."""
+    """Split a heading into a stage and a role, or return None if it is about something else.
+
+    Planned times, phone menus, wrap-up and surveys are not stages.
+    """
     words = get_known_names("stages")
     numbered = re.sub(r"_duplicated_(\d+)$", lambda match: str(int(match[1]) + 2), heading)
     text = normalise_name(re.sub(r"(\d+|(?:beginn|ende|dauer)$)", r" \1 ", numbered))
