@@ -19,8 +19,6 @@ from journeysim.report.style import COLOURS
 
 PAGE = FOLDER.parent / "docs" / "explanation" / "speed.md"
 PICTURE = FOLDER.parent / "docs" / "pictures" / "speed.svg"
-RELEASE_RESULTS_FOLDER = "beside-release"
-"""Subfolder of the results that holds the comparisons with the last release."""
 EXPLORE_RESULTS_FOLDER = "explore"
 """Subfolder of the results that holds the measurements of the live page."""
 WEEKS_RESULTS_FOLDER = "weeks"
@@ -49,6 +47,9 @@ impatient customers (`bench/model_b.yaml`). *Textbook SimPy* follows the style o
 *Simulation only* covers sampling, simulation and metrics, and the *complete command* adds start-up and
 saving. Each figure is the best of two or three runs, except that cimba ran once, without recording steps,
 and Ciw's comes from its median wall-clock time relative to SimPy.
+
+A market gains less from C. Timed separately on 2027-01-04, the README's example took 4.4 CPU seconds in C
+and 33.7 with `--engine simpy`.
 
 ## Where a hand-written model is faster
 

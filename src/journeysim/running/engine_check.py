@@ -2,6 +2,9 @@
 
 A run has one day of the baseline checked, and one of another option. The check happens in the worker, on the
 very steps that become results, so it also covers a cluster's copy of the C library.
+
+In a market the days follow the warm-up. The live page checks one day of the baseline when it starts, and a
+backtest the first recorded day that it simulates. Reused results keep no record of an earlier check.
 """
 
 from __future__ import annotations

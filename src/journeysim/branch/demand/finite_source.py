@@ -3,6 +3,7 @@
 Each member has a clock that stops while the member is in the branch. Arrival times on this clock are drawn in
 advance, the engines add the duration of each visit, and `iter_realised_visits` selects the visits that took
 place. Modelling a machine as a loop in the map would instead give one visit per day with hours of total wait.
+Members keep coming back whether or not they were served.
 """
 
 from __future__ import annotations

@@ -307,7 +307,8 @@ class QueueRulesDay(BranchDay):
         """Issue a queue ticket to a customer who needs one, and return whether the customer is admitted.
 
         A line group shares one quota, which resets with each day's hours. ``before_close`` refers to the
-        day's final closing, not to a midday closure.
+        day's final closing, not to a midday closure. Those who balk or find the queue full use none of the
+        quota.
         """
         if rules.ticket_line == NONE or self.has_ticket(visit, rules):
             return True
