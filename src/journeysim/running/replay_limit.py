@@ -2,6 +2,9 @@
 
 The replay must wait until the run has ended, because the run's results decide the groups of an answer. Its
 duration is therefore predicted from trial replays of the first replications.
+
+The run therefore ends near the limit rather than exactly on it. Replications that its folder already holds
+are always replayed, however long that takes.
 """
 
 from __future__ import annotations

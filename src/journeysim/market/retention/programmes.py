@@ -143,6 +143,8 @@ def compute_programme_effects(
 
     The effects include those of earlier referrals. The result is None if there are none.
 
+    A ``win_back`` programme calls nobody more than once a month.
+
     Parameters
     ----------
     recommendations : (sender, recipient) of first-hand recommendations of our bank.

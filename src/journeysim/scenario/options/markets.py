@@ -421,7 +421,10 @@ class MarketOptionFactory(OptionFactory):
             self._refuse(("market",), "no segment has this name", name, suggest_name(name, segments))
 
     def _divide_customers(self, given: dict[str, float], arrivals: FloatArray) -> FloatArray:
-        """Return each segment's share of the customers. Unlisted ones divide the rest by their arrivals."""
+        """Return each segment's share of the customers. Unlisted ones divide the rest by their arrivals.
+
+        They divide it equally if none of them has a share of the arrivals.
+        """
         loc = (
             ("market", "customer_shares")
             if "customer_shares" in self.scenario.data["market"]

@@ -136,7 +136,10 @@ def read_questions(scenario: Scenario) -> list[Question]:
 
 
 def parse_question(text: str, scenario: Scenario) -> Question:
-    """Return one question about a scenario, or raise `InputError`."""
+    """Return one question about a scenario, or raise `InputError`.
+
+    The map's names come before the grammar, so ``wait for over 65`` asks about a segment called "over 65".
+    """
     words = normalise(text).rstrip("?.。")
     if within := re.search(_WITHIN, words):
         limit = within[1] or within[2]

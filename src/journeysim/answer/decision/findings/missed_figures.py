@@ -123,7 +123,12 @@ class _Baseline:
         return min(self.unchanged_months, MONTHS_PER_YEAR)
 
     def read_survey(self) -> Iterator[EnteredFigure]:
-        """Yield the figures of the survey of word of mouth."""
+        """Yield the figures of the survey of word of mouth.
+
+        The share of new customers who come by recommendation is measured over the whole run, and only if that
+        has no planned change. Otherwise it counts as missed only if the fit cannot reach it, as do the shares
+        who talk.
+        """
         if self.market.survey:
             for key, share in self.market.survey.figures.items():
                 # New customers' reasons are stored only for the whole horizon, and talkers only by the fit.

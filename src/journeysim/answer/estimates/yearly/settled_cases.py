@@ -52,6 +52,8 @@ def settle_open_cases(
     """Count the outcomes of as many cases as began, because ending a case sooner wins no further one.
 
     The difference fares like the other cases of its need that outlast their first day.
+
+    Staff hours and the costs of steps are not adjusted.
     """
     added = defaultdict[MetricKey, list[FloatArray]](list)
     months = option.market.months if option.market else math.nan  # only a market has a yearly net value

@@ -123,7 +123,11 @@ def find_open_dates(market: Market) -> dict[str, set[date]]:
 
 
 def compute_weight(option: Option, baseline: Option) -> float:
-    """Return how much more often an option acts in the year than in the run: 1/12 for one month's change."""
+    """Return how much more often an option acts in the year than in the run: 1/12 for one month's change.
+
+    Help on some dates is not weighted beside a lasting change, such as faster service, and is then charged as
+    often as it occurs in the simulated weeks.
+    """
     if (changed := count_changed_days(option, baseline)) is None:
         return 1.0
     in_year, in_run = changed
