@@ -29,6 +29,7 @@ PAGE_TEMPLATE = """\
 
 journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core. On a journey of weeks with
 few cases a day, however, it is [slower than a hand-written model](#where-a-hand-written-model-is-faster).
+For a quick look, [fix the assumptions](statistics.md#fixing-the-assumptions) and use fewer `--replications`.
 
 `make bench` measured these figures on {date} (version {version}, {machine}, Python {python}). Speeds
 and ratios vary between computers, and `bench/results/` has further measurements.

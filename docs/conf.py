@@ -62,7 +62,13 @@ def build_contents(_app: Sphinx, page: str, source: list[str]) -> None:
         source[0] = re.sub(r"^## (.+)\n\n((?:- .+\n)+)", format_toctree, source[0], flags=re.MULTILINE)
 
 
+def offer_changelog(_app: Sphinx, _page: str, source: list[str]) -> None:
+    """Turn links to the changelog, which is no page of the site, into downloads."""
+    source[0] = re.sub(r"\[(\w+)\]\(([./]*CHANGELOG\.md)\)", r"{download}`\1 <\2>`", source[0])
+
+
 def setup(app: Sphinx) -> None:
     """Called by Sphinx."""
     app.connect("source-read", build_contents)
+    app.connect("source-read", offer_changelog)
     app.connect("html-page-context", say_language)
