@@ -270,6 +270,12 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
     return plans[day]
 
 
+def plan_days(journey: Journey, days: Iterable[date]) -> list[DayPlan | None]:
+    """Return `plan_day` for many dates, which is faster than asking for each."""
+    plans = _get_plan_cache(journey)
+    return [plans[day] if day in plans else plan_day(journey, day) for day in days]
+
+
 def _list_contract_ticks(journey: Journey, day: date) -> tuple[int, ...]:
     """Return, by staff group, the contracted time that a date pays for beyond its shifts."""
     if not journey.people or journey.hours_on(day) is None:

@@ -7,11 +7,11 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from functools import cache, partial
+from functools import cached_property, partial
 
 import numpy as np
 
-from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day
+from journeysim.branch.model.day_plan import OpenDay, compute_daily_staff_cost, is_open, plan_day, plan_days
 from journeysim.journey.checks.open_cases import count_days_to_fill
 from journeysim.journey.checks.outcomes import can_lapse
 from journeysim.journey.expected.routes import find_steps_from
@@ -38,7 +38,7 @@ from journeysim.scenario.changes.shared_changes import list_shared_changes
 from journeysim.scenario.questions.parsing import read_questions
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray, IntArray
 
 _DailyAmount = Callable[[date], float]
 
@@ -60,14 +60,24 @@ _SLIGHT_BACKLOG_DAYS = 3.65
 
 @dataclass(frozen=True)
 class _DaySample:
-    """Some simulated dates, and the dates of the year for which they stand."""
+    """Some simulated dates, and the dates of the year for which they stand.
+
+    Its amounts must follow from a date's plans in the maps, because dates with equal plans are measured once.
+    """
 
     run: Sequence[date]
     year: Sequence[date]
+    maps: Sequence[Journey]
+
+    def move_back(self, delay: timedelta) -> _DaySample:
+        """Return the sample of the dates that lie a delay earlier."""
+        run = [day - delay for day in self.run]
+        year = [day - delay for day in self.year]
+        return _DaySample(run, year, self.maps)
 
     def misses_mean(self, amount: _DailyAmount, tolerance: float = _TOLERANCE) -> bool:
         """Return whether an amount has another mean in the run than in the year."""
-        run, year = self._measure(amount)
+        run, year = self.measure(amount)
         return not np.isclose(run.mean(), year.mean(), rtol=tolerance, atol=0.0)
 
     def misses_zeros(self, amount: _DailyAmount) -> bool:
@@ -76,7 +86,7 @@ class _DaySample:
 
     def misses_peak(self, amount: _DailyAmount, tolerance: float) -> bool:
         """Return whether an amount has another maximum in the run than in the year."""
-        run, year = self._measure(amount)
+        run, year = self.measure(amount)
         return not np.isclose(run.max(), year.max(), rtol=tolerance)
 
     def misses_excess(self, amount: _DailyAmount, slight_share: float) -> bool:
@@ -84,14 +94,25 @@ class _DaySample:
 
         Queues form only above a level that is unknown here, so each one clearly below the peak is tried.
         """
-        run, year = self._measure(amount)
+        run, year = self.measure(amount)
         levels = np.unique([0.0, *year[year < (1 - _TOLERANCE) * year.max()]])
         in_run, in_year = (np.subtract.outer(each, levels).clip(0).mean(axis=0) for each in (run, year))
         allowed = np.maximum(_TOLERANCE * in_year, slight_share * year.mean())
         return bool((abs(in_run - in_year) > allowed).any())
 
-    def _measure(self, amount: _DailyAmount) -> tuple[FloatArray, FloatArray]:
-        return np.array(list(map(amount, self.run))), np.array(list(map(amount, self.year)))
+    def measure(self, amount: _DailyAmount) -> tuple[FloatArray, FloatArray]:
+        """Return an amount on each date of the run, and on each of the year."""
+        examples, positions = self._groups
+        amounts = np.array(list(map(amount, examples)))[positions]
+        return amounts[: len(self.run)], amounts[len(self.run) :]
+
+    @cached_property
+    def _groups(self) -> tuple[list[date], IntArray]:
+        """One date for each combination of plans, and its position for each date of the run and the year."""
+        days = [*self.run, *self.year]
+        plan_ids = np.array([list(map(id, plan_days(journey, days))) for journey in self.maps])
+        _, firsts, positions = np.unique(plan_ids, axis=1, return_index=True, return_inverse=True)
+        return [days[first] for first in firsts], positions.ravel()
 
 
 def count_days_to_simulate(baseline: Option) -> int:
@@ -182,7 +203,7 @@ def _is_untypical(option: Option, baseline: Option) -> bool:
         return False
     if len(baseline.days) == count_days_to_simulate(baseline):
         return False
-    return any(_check_days(option, baseline, _DaySample(list_run_days(option, baseline), year)))
+    return any(_check_days(option, baseline, year))
 
 
 def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
@@ -225,13 +246,15 @@ def _is_log_untypical(option: Option, baseline: Option) -> bool:
     run = list_run_days(option, baseline)
     counts = Counter(day.weekday() for day in run)
     even = [day for day in run for _ in range(round(LOG_YEAR_WEEKS / counts[day.weekday()]) or 1)]
-    return any(_check_days(option, baseline, _DaySample(run, even)))
+    return any(_check_days(option, baseline, even))
 
 
-def _check_days(option: Option, baseline: Option, whole: _DaySample) -> Iterator[bool]:
+def _check_days(option: Option, baseline: Option, year: Sequence[date]) -> Iterator[bool]:
     """Yield, for each way in which a run can misrepresent the year, whether it does."""
     before, after = baseline.journey, option.journey
-    changed = _DaySample(*(select_changed_days(option, baseline, days) for days in (whole.run, whole.year)))
+    whole = _DaySample(list_run_days(option, baseline), year, (before, after))
+    select_changed = partial(select_changed_days, option, baseline)
+    changed = _DaySample(select_changed(whole.run), select_changed(whole.year), whole.maps)
     yield bool(changed.year) != bool(changed.run)
     acting = changed if count_changed_days(option, baseline) else whole
 
@@ -256,7 +279,7 @@ def _list_queues(journey: Journey) -> set[tuple[str, ...]]:
 
 
 def _compute_extra_load(before: Journey, after: Journey, queues: tuple[str, ...], day: date) -> float:
-    return _make_load_lookup(after, queues)(day) - _make_load_lookup(before, queues)(day)
+    return _compute_load(after, queues, day) - _compute_load(before, queues, day)
 
 
 def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, earns: bool) -> Iterator[bool]:
@@ -270,9 +293,9 @@ def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, ea
     yield acting.misses_peak(arrivals, peak_tolerance) or acting.misses_excess(arrivals, slight_share)
     if is_tight and acting is not whole:  # a few days also depend on who returns on them
         for delay in _list_fixed_delays(journey, busy):
-            yield acting.misses_mean(partial(_count_arrivals, journey, earlier_by=delay))
+            yield acting.move_back(delay).misses_mean(arrivals)
     for point in points:
-        load = _make_load_lookup(journey, journey.lines_of(point))
+        load = partial(_compute_load, journey, journey.lines_of(point))
         yield acting.misses_mean(load) if is_light else acting.misses_excess(load, slight_share)
         yield earns and acting.misses_zeros(load)
         yield is_tight and acting.misses_mean(load, _INCOME_TOLERANCE)
@@ -282,7 +305,7 @@ def _check_demand(journey: Journey, acting: _DaySample, whole: _DaySample, *, ea
 
 def _is_lightly_loaded(journey: Journey, queues: tuple[str, ...], days: _DaySample) -> bool:
     """Return whether the staff of some queues stay far below their capacity throughout the year."""
-    loads = np.array(list(map(_make_load_lookup(journey, queues), days.year)))
+    _, loads = days.measure(partial(_compute_load, journey, queues))
     peak = _estimate_busy_share(journey, queues, days.year[int(loads.argmax())])
     return bool(peak < _LIGHT_PEAK_LOAD and peak * loads.mean() < _LIGHT_MEAN_LOAD * loads.max())
 
@@ -316,15 +339,9 @@ def _list_fixed_delays(journey: Journey, queues: set[tuple[str, ...]]) -> set[ti
     return {timedelta(math.ceil(each / MINUTES_PER_DAY)) for each in minutes if each >= MINUTES_PER_DAY}
 
 
-def _count_arrivals(journey: Journey, day: date, earlier_by: timedelta = timedelta()) -> float:
-    plan = plan_day(journey, day - earlier_by)
+def _count_arrivals(journey: Journey, day: date) -> float:
+    plan = plan_day(journey, day)
     return float(plan.cumulative_arrivals[1][-1]) if plan else 0.0
-
-
-@cache_by_identity(maxsize=64, by_value=["queues"])
-def _make_load_lookup(journey: Journey, queues: tuple[str, ...]) -> _DailyAmount:
-    """Return `_compute_load` by date, remembering it for further checks and options."""
-    return cache(partial(_compute_load, journey, queues))
 
 
 def _compute_load(journey: Journey, queues: Sequence[str], day: date) -> float:

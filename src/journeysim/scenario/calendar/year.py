@@ -12,6 +12,7 @@ from journeysim.branch.model.day_plan import (
     DayPlan,
     is_open,
     plan_day,
+    plan_days,
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.document import Loc
@@ -105,11 +106,14 @@ def measure_changed_shares(option: Option, baseline: Option) -> tuple[float, flo
     def is_changed(day: date) -> bool:
         return bool(select_changed_days(option, baseline, [day]))
 
-    year = list_year_days(option, baseline)
-    in_year = sum(map(is_changed, year)) if year else sum_log_year(option, baseline, is_changed)
-    return in_year / count_year_days(option, baseline), fmean(
-        map(is_changed, list_run_days(option, baseline))
-    )
+    in_year: float
+    if year := list_year_days(option, baseline):
+        in_year = len(select_changed_days(option, baseline, year))
+    else:
+        in_year = sum_log_year(option, baseline, is_changed)
+    run = list_run_days(option, baseline)
+    in_run = len(select_changed_days(option, baseline, run))
+    return in_year / count_year_days(option, baseline), in_run / len(run)
 
 
 def count_year_days(option: Option, baseline: Option) -> int:
@@ -163,12 +167,12 @@ def list_run_days(option: Option, baseline: Option) -> list[date]:
 def select_changed_days(option: Option, baseline: Option, days: Sequence[date]) -> list[date]:
     """Return the dates on which an option has other hours, arrival rates or rosters than the baseline."""
     before, after = baseline.journey, option.journey
-    return [day for day in days if plan_day(before, day) != _plan_without_idle_teams(after, before, day)]
+    plans = zip(days, plan_days(before, days), plan_days(after, days), strict=True)
+    return [day for day, old, new in plans if old != _drop_idle_teams(new, after, before)]
 
 
-def _plan_without_idle_teams(after: Journey, before: Journey, day: date) -> DayPlan | None:
+def _drop_idle_teams(plan: DayPlan | None, after: Journey, before: Journey) -> DayPlan | None:
     """Return an option's plan for a date, without its new teams if none of them is paid on it."""
-    plan = plan_day(after, day)
     count = len(before.staff)
     added = range(count, len(after.staff))
     if plan is None or not added or any(map(plan.sum_paid_ticks, added)):

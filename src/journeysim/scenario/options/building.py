@@ -674,7 +674,9 @@ class BranchOptionFactory(OptionFactory):
         """
         if option.journey.arrivals.recorded is not None or not option.days:
             return option
-        days = list_open_days(option.journey, self.file.start_date, end, self.file.closed)
+        days = option.days
+        if days[-1].number < end - 1:
+            days = list_open_days(option.journey, self.file.start_date, end, self.file.closed)
         return replace(option, days=tuple(day for day in days if day.number < end))
 
     def _refuse_market_keys(self, name: str, sections: SectionPatches) -> None:

@@ -118,8 +118,8 @@ def _find_assumed_rates(
     reported once.
     """
     periods: dict[int, dict[date, int]] = {}  # the end on each day, by start
-    for day in journey.hours_of(weeks):
-        if baseline_map.hours_on(day) is None or journey.arrivals.per_hour is None:
+    for day, hours in journey.hours_of(weeks).items():
+        if baseline_map.hours_on(day) in (None, hours) or journey.arrivals.per_hour is None:
             continue
         times = _get_timetable(journey, day)
         for start, end, closed_since in journey.newly_open(baseline_map, day):

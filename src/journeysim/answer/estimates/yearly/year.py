@@ -15,6 +15,7 @@ from journeysim.branch.model.day_plan import (
     OpenDay,
     compute_daily_staff_cost,
     compute_weekly_paid_hours,
+    group_dates_by_plan,
     is_open,
     list_open_days,
 )
@@ -246,5 +247,6 @@ def _sum_wages(option: Option, baseline: Option, groups: tuple[str, ...]) -> Flo
     else:
         closed = get_closed_dates(option.journey)
         in_year = sum_over_year(lambda day: 0.0 if day in closed else pay(day), baseline.days[0].date)
-    daily = sum(pay(day.date) for day in option.days) / len(baseline.days)
+    alike = group_dates_by_plan(option.journey, [day.date for day in option.days])
+    daily = sum(pay(day) * count for day, count in alike) / len(baseline.days)
     return np.array([in_year, daily * count_open_days_per_year(baseline)])

@@ -39,6 +39,13 @@ class SegmentDemand(NamedTuple):
     shares: tuple[float, ...] = ()  # each segment's share of them; empty if it has its usual share
 
 
+class _LocalCache(dict[date, Any]):
+    """Results by date that a pickle leaves out, because sending years of them costs more than it saves."""
+
+    def __reduce__(self) -> tuple[type[_LocalCache], tuple[()]]:
+        return _LocalCache, ()
+
+
 class DayLookups(QueueLookups):
     """The methods of a `Journey` that depend on the calendar."""
 
@@ -161,7 +168,7 @@ class DayLookups(QueueLookups):
     @cached_property
     def _daily_hours(self) -> dict[date, tuple[OpeningHours | None, float]]:
         """The written hours and the day factor of the dates asked for so far, shared like `_kinds`."""
-        return {}
+        return _LocalCache()
 
     def newly_open(self, usual: DayLookups, day: date) -> Iterator[tuple[int, int, int]]:
         """Yield the extra opening periods that this journey map has on a date, compared with ``usual``.
