@@ -42,7 +42,7 @@ def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path, monkeyp
     (tmp_path / example.written_to).write_text(f"{shorter}replications: 2\n", encoding="utf-8")
     lines = re.findall(r"\| `journeysim (.+)` \|", (ROOT / name).read_text(encoding="utf-8"))
     assert lines
-    quick = {"run": ("--replications", "2", "--jobs", "1"), "teach": ("-o", "lesson.html")}
+    quick = {"run": ("--replications", "2", "--jobs", "1"), "teach": ("-o", "lesson.html"), "fit": ()}
     for words in map(shlex.split, lines):
         done = journeysim(*words, *quick[words[0]], folder=tmp_path)
         assert done.returncode == 0, done.stderr
