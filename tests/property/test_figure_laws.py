@@ -170,6 +170,19 @@ def test_the_parts_of_a_yearly_figure_make_the_year(name, changes):
 
 
 @pytest.mark.slow
+@pytest.mark.filterwarnings("ignore:.*the map gives no arrivals")
+def test_the_profit_of_six_weekdays_is_spread_over_the_baselines_five():
+    document, _alike = SCENARIOS["saturday"](random.Random(0))
+    options = {"Today": {}, **document["options"]}
+    run = simulate(document, scenario="saturday", days=10, replications=2, options=options)
+    answers, _tables = ask(run, [("profit", "by weekday")])
+    answer = answers["profit", "by weekday", "Saturday"]
+    days = [part["value"] for part in answer.parts.values()]
+    assert len(days) == 6
+    assert sum(days) == pytest.approx(5 * answer.total["value"])
+
+
+@pytest.mark.slow
 def test_twelve_months_make_the_year():
     document, _alike = SCENARIOS["returns"](random.Random(0))
     run = simulate(document, scenario="year", start_date="2027-01-01", days=261, replications=2)

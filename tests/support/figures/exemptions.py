@@ -7,7 +7,9 @@ EXEMPTIONS = {
         r"\[changed_days\]": "the days that an option changes are not all days",
         r"hotline: (?!(number of )?hang-ups).* by (step|channel)": "steps count attempts, the total callers",
         r"(satisfaction|days at a step) by (step|channel)": "a score or a delay belongs to no one part",
-        r"saturday: (visits|volume|calls|cases) by weekday .* Saturday": "the total has the baseline's days",
+        r"saturday: (visits|volume|calls|cases|profit) by weekday .* Saturday": (
+            "the total has the baseline's days"
+        ),
         r"saturday: (overtime|profit|number of .*) by month .* Saturday": "the total has the baseline's days",
         r"app: (visits|volume|cases) by weekday": "the total spreads the weekend's visits over the open days",
         r"(staff hours|successes) by month": "months differ in their open days, so only twelve make a year",

@@ -82,6 +82,9 @@ def _check_average(word, answer, whole):
     parts, total = answer.parts.values(), whole["value"]
     values = [part["value"] for part in parts]
     slacks = [_allow_for_weights(part["samples"] - whole["samples"]) for part in parts]
+    if len(values) == 1 and answer.figure.name == "queue_unserved_fraction":
+        # The only part has the total's records, but the total weighs a replication by the share that queues.
+        slacks = [_allow_for_weights(whole["samples"])]
     is_percentile = _is_percentile(f"{word} {answer.figure.name}")
     nearest = np.clip(total, min(values), max(values))
     if not is_equal(total, nearest, BINNED if is_percentile else EXACT, max(slacks)):
