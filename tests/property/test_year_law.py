@@ -150,10 +150,18 @@ def test_so_does_the_gain_from_customers_who_come_back():
     check_against_a_year({"scenario": "Year", "replications": 4, "journey": journey, "options": options})
 
 
+@pytest.mark.parametrize(("files", "is_untypical"), [(5, True), (120, False)])
+def test_help_for_an_overloaded_team_is_misjudged_while_it_has_few_files(files, is_untypical):
+    data = draw_scenario("17/200")
+    assert data["options"]["Plan"]["set"] == {"staff.clerks.more": {"15th or after": 1}}  # on the first day
+    data["journey"]["touchpoints"]["decide"]["starting_backlog"] = files
+    assert has_untypical_days(parse_scenario(to_yaml(data))) == is_untypical
+
+
 def check_against_a_year(data):
     shorts = [answer(data)]
     if "not typical" in "".join(shorts[0]["main_notes"][:1]):
-        assert "holds for the simulated days" in shorts[0]["sentences"][-1]
+        assert "holds for the simulated days" in " ".join(shorts[0]["sentences"])
         return
     days = count_days_to_simulate(parse_scenario(to_yaml(data)).baseline_option)
     years = [answer(data, days=days, replications=2)]

@@ -229,9 +229,31 @@ def _has_passing_backlog(journey: Journey, days: Sequence[OpenDay]) -> bool:
 
 def count_days_to_clear(journey: Journey, step: str, first: date) -> float:
     """Return the calendar days in which spare capacity clears a step's starting backlog, or infinity."""
-    week = [first + timedelta(number) for number in range(7)]
-    busy = _estimate_busy_share(journey, journey.lines_of(journey.touchpoints[step]), *week)
+    busy = _estimate_weekly_busy_share(journey, step, first)
     return count_days_to_fill(journey, step) * busy / (1 - busy) if busy < 1 else np.inf
+
+
+def _is_short_of_files(journey: Journey, first: date, day: date) -> bool:
+    """Return whether an overloaded team still has under a day's files on a date, having started with few.
+
+    Help on that date finds too little to do, unlike the same help later in the year.
+    """
+    for name, point in journey.touchpoints.items():
+        if point.starting_backlog is None:
+            continue
+        busy = _estimate_weekly_busy_share(journey, name, first)
+        if busy <= 1:
+            continue
+        added_days = (1 - 1 / busy) * (day - first).days
+        if count_days_to_fill(journey, name) + added_days < 1:
+            return True
+    return False
+
+
+def _estimate_weekly_busy_share(journey: Journey, step: str, first: date) -> float:
+    """Return how busy the staff of a step would be in the week from a date."""
+    week = [first + timedelta(number) for number in range(7)]
+    return _estimate_busy_share(journey, journey.lines_of(journey.touchpoints[step]), *week)
 
 
 def _is_log_untypical(option: Option, baseline: Option) -> bool:
@@ -268,6 +290,8 @@ def _check_days(option: Option, baseline: Option, year: Sequence[date]) -> Itera
     earns = has_income(option) or has_income(baseline)
     for journey in (before, after):
         yield from _check_demand(journey, acting, whole, earns=earns)
+    if earns and acting is not whole:
+        yield _is_short_of_files(before, whole.run[0], acting.run[0])
     if earns:
         for queues in _list_queues(before) & _list_queues(after):
             if not _is_lightly_loaded(before, queues, whole):
