@@ -1,4 +1,4 @@
-"""Write the synthetic stopwatch sheet in journeys/data/: ``python tools/sample_sheet.py``."""
+"""Write the synthetic stopwatch sheet in journeys/data/: ``python -m tools.sample_sheet``."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from pathlib import Path
 import polars as pl
 
 import journeysim
+from tools.sample_tickets import format_clock
 
 TARGET = Path(__file__).parents[1] / "journeys/data/stopwatch-sheet.csv"
 SCENARIO = {
@@ -21,12 +22,6 @@ SCENARIO = {
     "days": 1,
     "replications": 1,
 }
-
-
-def format_clock(column: str) -> pl.Expr:
-    """Return a column of minutes after midnight as clock times, to the second."""
-    seconds = (pl.col(column) * 60).round().cast(pl.Int64)
-    return (seconds * 1_000_000_000).cast(pl.Time).dt.to_string("%H:%M:%S")
 
 
 def main() -> None:

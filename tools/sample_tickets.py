@@ -63,13 +63,14 @@ def main() -> None:
     print(f"{TARGET.name}, quhao.csv: {len(rows)} tickets")
 
 
+def format_clock(column: str) -> pl.Expr:
+    """Return a column of minutes after midnight as clock times, to the second."""
+    seconds = (pl.col(column) * 60).round().cast(pl.Int64)
+    return (seconds * 1_000_000_000).cast(pl.Time).dt.to_string("%H:%M:%S")
+
+
 def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
     """Convert steps to a ticket log, in which customers who left are called but not served."""
-
-    def clock(column: str) -> pl.Expr:
-        nanoseconds = (pl.col(column) * 60).round().cast(pl.Int64) * 1_000_000_000
-        return nanoseconds.cast(pl.Time).dt.to_string("%H:%M:%S")
-
     served = pl.col("outcome") == "served"
     letter = pl.col("need").str.head(1).str.to_uppercase()
     number = pl.int_range(pl.len()).over("date", "need") + 1
@@ -83,9 +84,9 @@ def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
             ticket=pl.format("{}{}", letter, number.cast(pl.String).str.zfill(3)),
             service="need",
             date=pl.col("date").dt.to_string("%d.%m.%Y"),
-            taken=clock("joined_min"),
-            called=clock("called"),
-            finished=pl.when(served).then(clock("ended_min")).otherwise(clock("called")),
+            taken=format_clock("joined_min"),
+            called=format_clock("called"),
+            finished=pl.when(served).then(format_clock("ended_min")).otherwise(format_clock("called")),
             counter=pl.when(served).then(pl.format("{} {}", "staff_group", "server")),
         )
     )
