@@ -58,6 +58,7 @@ from journeysim.language import (
     get_language,
     gettext_noop,
     translate_lazy,
+    translate_plural,
     use_language,
 )
 from journeysim.tables.csv_files import write_csv
@@ -192,9 +193,10 @@ class MapRenderer:
 
     def _build_header(self) -> Iterator[MapEntry]:
         fit = self.fit
-        days = _("{:,} customers on {} usual days, {}.").format(
-            fit.customers, len(fit.dates), translate_lazy(describe_fitted_dates(fit))
+        template = translate_plural(
+            "{:,} customers on {} usual day, {}.", "{:,} customers on {} usual days, {}.", len(fit.dates)
         )
+        days = template.format(fit.customers, len(fit.dates), translate_lazy(describe_fitted_dates(fit)))
         above = [
             *self._format_comment(_("Fitted by journeysim from {}:").format(", ".join(self.sources))),
             *self._format_comment(days, *map(translate_lazy, describe_part_of_day(fit))),
