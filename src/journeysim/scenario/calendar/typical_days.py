@@ -137,11 +137,16 @@ def has_untypical_days(scenario: Scenario) -> bool:
 
 
 def overweights_dates(scenario: Scenario) -> bool:
+    """Return whether any option `is_overweighted`."""
+    return any(is_overweighted(each, scenario.baseline_option) for each in scenario.options)
+
+
+def is_overweighted(option: Option, baseline: Option) -> bool:
     """Return whether an option acts on a clearly larger share of the simulated days than of the year."""
-    baseline = scenario.baseline_option
-    weighted = (each for each in scenario.options if count_changed_days(each, baseline))
-    shares = (measure_changed_shares(each, baseline) for each in weighted)
-    return any(of_year < (1 - _TOLERANCE) * of_run for of_year, of_run in shares)
+    if not count_changed_days(option, baseline):
+        return False
+    of_year, of_run = measure_changed_shares(option, baseline)
+    return of_year < (1 - _TOLERANCE) * of_run
 
 
 def _has_daily_target(scenario: Scenario) -> bool:
