@@ -30,6 +30,7 @@ from journeysim.branch.simulate import simulate_replication
 
 DAYS = 100
 DAYS_PER_REPLICATION = 20
+_ROUNDS = 4
 _MEASURING_SCRIPT = r"""
 import resource, subprocess, sys
 subprocess.run(sys.argv[1:], check=True)
@@ -87,9 +88,7 @@ class RunTiming:
 
 def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
     """Time two examples, a city of 1 million people, and the first run after installation."""
-    textbook = _measure_best_rate(
-        lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
-    )
+    textbook = _measure_textbook_rate(bank)
     small = ["run", "journeys/classic-bank.yaml", "--replications", "2", "--jobs", "1"]
     city = ["scenarios/city.yaml", "--set", "market.branches.Branch.count=100", "--replications", "1"]
     first_s, whole_s, peak_mb = _time_best_answers("lunch-hour")
@@ -189,17 +188,16 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
     days : number of days that the command simulates. With ``--save-steps`` it simulates 20% as many, to limit
         memory use.
     """
-    textbook = _measure_best_rate(
-        lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
+    textbook, engine, whole, with_steps = _measure_in_turns(
+        partial(_measure_textbook_rate, bank),
+        partial(measure_engine_rate, bank),
+        partial(_measure_command_rate, bank, days, []),
+        partial(_measure_command_rate, bank, max(days // 5, 1), ["--save-steps"]),
     )
-    engine = measure_engine_rate(bank)
     targets = [
         SpeedTarget("branch days alone", engine, engine / textbook, 80),
-        *(
-            SpeedTarget(f"the whole command{with_steps}", speed, speed / textbook, wanted)
-            for with_steps, options, part, wanted in (("", [], 1, 55), (WITH_STEPS, ["--save-steps"], 5, 18))
-            for speed in [max(_measure_command_rate(bank, max(days // part, 1), options) for _ in range(2))]
-        ),
+        SpeedTarget("the whole command", whole, whole / textbook, 55),
+        SpeedTarget(f"the whole command{WITH_STEPS}", with_steps, with_steps / textbook, 18),
         SpeedTarget("a changed day, from what_if to its table", *_measure_what_if_rate(bank, textbook), 1),
         *(
             _measure_reference_engine(load_model(name), name, wanted)
@@ -224,6 +222,20 @@ def print_targets(targets: list[SpeedTarget]) -> None:
         print(
             f"{get_label(target.what):46}{target.customers_per_s:14,.0f}{target.times:10.1f}{target.wanted:9.1f}{verdict}"
         )
+
+
+def _measure_in_turns(*measures: Callable[[], float]) -> list[float]:
+    """Return the best rate of each measurement.
+
+    They take turns, so that a slow minute of the machine does not distort their ratios.
+    """
+    rounds = [[measure() for measure in measures] for _ in range(_ROUNDS)]
+    return [max(rates) for rates in zip(*rounds, strict=True)]
+
+
+def _measure_textbook_rate(bank: BenchmarkModel) -> float:
+    days = DAYS // 10
+    return _measure_best_rate(partial(textbook_simpy.run, bank, days, 1), bank.customers_per_day * days)
 
 
 def _measure_best_rate(run: Callable[[], object], customers: float, repeats: int = 3) -> float:
@@ -256,13 +268,11 @@ def measure_engine_rate(bank: BenchmarkModel, repeats: int = 3) -> float:
 def _measure_reference_engine(bank: BenchmarkModel, name: str, wanted: float) -> SpeedTarget:
     """Measure the SimPy reference engine against textbook SimPy, from the map to the table of steps."""
     customers = bank.customers_per_day * DAYS_PER_REPLICATION
-    runs = [
-        partial(run, bank, DAYS_PER_REPLICATION, 1)
-        for run in (partial(own.run, engine="simpy"), textbook_simpy.run)
-    ]
-    # The two take turns, so that a slow minute of the machine affects both.
-    rates = [[customers / _time_call(run) for run in runs] for _ in range(4)]
-    ours, textbook = map(max, zip(*rates, strict=True))
+    run_ours = partial(own.run, bank, DAYS_PER_REPLICATION, 1, engine="simpy")
+    run_textbook = partial(textbook_simpy.run, bank, DAYS_PER_REPLICATION, 1)
+    ours, textbook = _measure_in_turns(
+        lambda: customers / _time_call(run_ours), lambda: customers / _time_call(run_textbook)
+    )
     return SpeedTarget(f"the engine to read, on model {name.upper()}", ours, ours / textbook, wanted)
 
 
