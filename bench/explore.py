@@ -29,9 +29,12 @@ from urllib.request import ProxyHandler, build_opener
 from bench import machine, speed_page
 from bench.models import FOLDER
 
+_STAFF_MOVE = {"staff.tellers": 3}
+_VISITS_MOVE = {"visits": 20}
+"""A move whose NPV cannot be extrapolated, so that its final figures wait for 36 months."""
 SLIDER_MOVES = (
-    {"staff.tellers": 3},
-    {"visits": 20},
+    _STAFF_MOVE,
+    _VISITS_MOVE,
     {"service_time": 20},
     {"attentive": 40},
     {"extra_wait": 15},
@@ -75,19 +78,21 @@ def measure_explore(what_ifs: int = DEFAULT_WHAT_IFS) -> list[ExploreMeasurement
         warm_up_s = time.monotonic() - began
         # Each request is abandoned after its first estimate, so the next one must cancel it.
         branch, year = zip(*(_time_request(address, each, _has_year) for each in SLIDER_MOVES), strict=True)
-        final = [_time_request(address, values, _is_final)[1] for values in SLIDER_MOVES[:2]]
+        _, staff_s = _time_request(address, _STAFF_MOVE, _is_final)
+        _, visits_s = _time_request(address, _VISITS_MOVE, _is_final)
         settings = itertools.product(range(-30, 51, 5), range(-50, 51, 10), (3, 5))
         for service, visits, tellers in itertools.islice(settings, what_ifs):
             values = {"service_time": service, "visits": visits, "staff.tellers": tellers}
             _time_request(address, values, _has_year)
-        switch_s = _time_request(address, {"model": "threshold", **SLIDER_MOVES[0]}, _has_year)[1]
+        switch_s = _time_request(address, {"model": "threshold", **_STAFF_MOVE}, _has_year)[1]
     samples = (
         ("branch panels after starting the command", "s", [start_s], 3.0),
         ("warm market after starting the command", "s", [warm_up_s], None),
         ("branch panels after a slider move, during the warm-up", "s", cold, 0.3),
         ("branch panels after a slider move", "s", branch, 0.4),
         ("first estimate of the year after a slider move", "s", year, 1.5),
-        ("final figures after a slider move", "s", final, None),
+        ("final figures after changing the staff", "s", [staff_s], None),
+        ("final figures after changing the visits", "s", [visits_s], None),
         ("first estimate after switching the word-of-mouth model", "s", [switch_s], None),
         ("memory of all processes together", "MB", memory_mb, 1000.0),
     )

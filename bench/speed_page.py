@@ -46,11 +46,11 @@ impatient customers (`bench/model_b.yaml`). *Textbook SimPy* follows the style o
 {speeds}
 
 *Simulation only* covers sampling, simulation and metrics, and the *complete command* adds start-up and
-saving. Each figure is the best of two or three runs, except that cimba ran once, without recording steps,
+saving. Each figure is the best of several runs, except that cimba ran once, without recording steps,
 and Ciw's comes from its median wall-clock time relative to SimPy.
 
-A market gains less from C. Timed separately on 2027-01-04, the README's example took 4.4 CPU seconds in C
-and 33.7 with `--engine simpy`.
+A market gains less from C. Timed separately on 2027-01-05, the README's example took 9.7 CPU seconds in C
+and 58.5 with `--engine simpy` (medians of three runs).
 
 ## Where a hand-written model is faster
 
@@ -74,12 +74,13 @@ validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f}
 wall-clock times on two cores. Other times are for one process, and a market's year excludes the warm-up.
 Custom rules are timed with a rule that has no effect.
 """
-_LIVE_PAGE_ROWS = (
-    "branch panels after a slider move",
-    "final figures after a slider move",
-    "memory of all processes together",
-)
-"""The measurements of the live page that the page shows."""
+_LIVE_PAGE_ROWS = {
+    "branch panels after a slider move": "branch panels after a slider move (median)",
+    "final figures after changing the staff": "final figures after changing the staff",
+    "final figures after changing the visits": "final figures after changing the visits (36 months)",
+    "memory of all processes together": "memory of all processes together (median)",
+}
+"""The labels of the measurements of the live page that the page shows."""
 
 
 def main() -> None:
@@ -129,8 +130,8 @@ def _list_tasks(results: dict[str, Any]) -> Iterator[tuple[str, str]]:
         cost = f"{market['seconds'] / market['years']:.2f} s, {market['peak_mb']:,.0f} MB"
         yield f"a year of a market of {market['people']:,} people", cost
     for each in load_newest_results(FOLDER / "results" / EXPLORE_RESULTS_FOLDER)["measurements"]:
-        if each["what"] in _LIVE_PAGE_ROWS:
-            yield f"live page, {each['what']} (median)", f"{format_explore_cells(each)[0]} {each['unit']}"
+        if label := _LIVE_PAGE_ROWS.get(each["what"]):
+            yield f"live page, {label}", f"{format_explore_cells(each)[0]} {each['unit']}"
     for rule in results["own_rules"]:
         yield get_label(rule["what"]), f"{rule['times']:.1f} times the CPU time"
 
