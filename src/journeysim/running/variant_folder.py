@@ -25,7 +25,6 @@ from pydantic import TypeAdapter
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.simulate import ENGINES
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
-from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import lazy_format
 from journeysim.running.saving import copy_run_folder, has_files
 from journeysim.running.storage.identity import add_holidays, identify_run
@@ -272,7 +271,7 @@ def _make_index(
     variants = {
         each.name: SavedVariant(
             format_folder_name(each.scenario.name, identify_run(each.scenario, own_files[each.name])),
-            to_former_data(each.written, "VariantFile"),
+            each.written,
         )
         for each in scenario.variants
     }

@@ -23,10 +23,10 @@ from journeysim.running.changed_days import find_changed_days, group_set_names_b
 from journeysim.running.storage.identity import digest_holidays
 from journeysim.running.storage.store import get_package_versions
 from journeysim.running.tasks import AnyTask, MarketTask
+from journeysim.scenario.data_copies import DataFileCollector
 from journeysim.scenario.resolved import (
     ANSWER_KEYS,
     KEYS_EXCLUDED_FROM_ID,
-    DataFileCollector,
     compute_run_id,
     drop_display_keys,
 )

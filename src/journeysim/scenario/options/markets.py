@@ -61,6 +61,7 @@ from journeysim.market.settings import (
     expand_branch_names,
 )
 from journeysim.scenario.changes.typed_changes import is_relative
+from journeysim.scenario.data_copies import DataFileCollector
 from journeysim.scenario.effects.key_uses import SHARED_MARKET_KEYS
 from journeysim.scenario.file_format import OptionFile
 from journeysim.scenario.grid import SHARED_KEY_MESSAGE
@@ -74,7 +75,6 @@ from journeysim.scenario.options.building import (
 )
 from journeysim.scenario.options.network_market import MarketNetwork, load_network
 from journeysim.scenario.options.written_order import follow_baseline_order
-from journeysim.scenario.resolved import DataFileCollector
 from journeysim.scenario.scenario import Option, align_banks
 from journeysim.utils.units import FloatArray
 

@@ -23,10 +23,11 @@ from journeysim.scenario.changes.shared_changes import (
     write_shared_changes,
 )
 from journeysim.scenario.changes.typed_changes import to_saved_value
+from journeysim.scenario.data_copies import DataFileCollector
 from journeysim.scenario.effects.key_uses import SHARED_MARKET_KEYS
 from journeysim.scenario.file_format import MAX_VARIANTS
 from journeysim.scenario.grid import SHARED_KEY_MESSAGE, expand_grid, name_variant
-from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
+from journeysim.scenario.resolved import FILES_FOLDER
 from journeysim.scenario.scenario import Scenario, Variant
 
 
