@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from pathlib import Path
 
 import polars as pl
 
@@ -19,7 +20,7 @@ from journeysim.branch.metrics import Metric
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.errors import InputError, InputWarning, format_command
 from journeysim.language import _, gettext_noop, lazy_format
-from journeysim.running.outcome import RunData, get_run_header
+from journeysim.running.outcome import RunData
 from journeysim.running.storage.store import RunFolder
 from journeysim.running.tasks import (
     METRICS_SCHEMA,
@@ -28,7 +29,7 @@ from journeysim.running.tasks import (
     deserialise_task,
 )
 from journeysim.scenario.questions.measures import MEASURES
-from journeysim.scenario.resolved import CUSTOM_RULES_FILE, RESULTS
+from journeysim.scenario.resolved import CUSTOM_RULES_FILE
 
 _RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9
 """Processors differ in the last bits of exp and log."""
@@ -50,7 +51,32 @@ MetricsByOption = Mapping[str, Iterable[Metric]]
 
 def is_of_earlier_version(run: RunData) -> bool:
     """Return whether a run was saved by a version whose results may differ from this one's."""
-    return run.folder is not None and get_run_header(run).results != RESULTS
+    return run._is_earlier
+
+
+def describe_rerun(run: RunData, folder: Path | None = None) -> str:
+    """Return the sentence that says how to simulate a saved run again, or the whole one in ``folder``."""
+    if run.has_own_rules:
+        return _("For today's answer, repeat the Python call that made this run.")
+    sentence = _("For today's answer, or one in another language, simulate it again: {command}")
+    return sentence.format(command=_format_rerun(folder or run.folder))
+
+
+def refuse_recomputing(run: RunData, *flags: str) -> InputError:
+    """Return the error for advice that an earlier version's run lacks. ``flags`` ask a new run for it."""
+    problem = gettext_noop(
+        "an earlier version saved this run, which holds only the answer and the tables that it stored"
+    )
+    if run.has_own_rules:
+        hint = lazy_format("repeat the Python call that made this run")
+    else:
+        hint = lazy_format("simulate it again with {}", _format_rerun(run.folder, *flags))
+    return InputError.at(locate_run(run), problem, hint=hint)
+
+
+def _format_rerun(folder: Path | None, *flags: str) -> str:
+    assert folder is not None
+    return format_command("run", RunFolder(folder).scenario_path, *flags)
 
 
 def warn_of_new_simulation(run: RunData) -> None:
@@ -102,8 +128,7 @@ def refuse_replay(run: RunData, rules: OwnRules | None) -> InputError:
     hint = "run the scenario again"
     if run.folder is not None and is_of_earlier_version(run):
         problem = "an earlier version saved this run, and simulating it again gives different results"
-        command = format_command("run", RunFolder(run.folder).scenario_path)
-        hint = lazy_format("run it again with {}, and ask the new run", command)
+        hint = lazy_format("run it again with {}, and ask the new run", _format_rerun(run.folder))
     elif rules is not None:
         hint = (
             "pass the same custom rules as in the original run; they must use month.uniform and "

@@ -8,16 +8,23 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from journeysim.answer.run_result import Run, read_run
+from journeysim.answer.earlier.comparison import EarlierComparison
+from journeysim.answer.earlier.reading import read_any_run
+from journeysim.answer.replay import is_of_earlier_version
+from journeysim.answer.run_result import Run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.journey.yaml.key_names import to_former_data
+from journeysim.migration.runs import migrate_comparison
 from journeysim.running.execution import Execution, choose_engine
+from journeysim.running.outcome import get_run_header
 from journeysim.running.parallel.processes import TimeLimit
 from journeysim.running.progress import Progress
+from journeysim.running.storage.store import RunFolder
 from journeysim.running.variant_folder import VariantIndex, list_variant_folders, open_variant_folder
 from journeysim.scenario.resolved import CUSTOM_RULES_FILE
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.files import read_json_object
 
 
 def simulate_variants(
@@ -86,8 +93,14 @@ def open_variants(
     Only the variants that were simulated with custom rules get theirs.
     """
     runs = {
-        name: read_run(path, rules[name] if (path / CUSTOM_RULES_FILE).is_file() else None)
+        name: read_any_run(path, rules[name] if (path / CUSTOM_RULES_FILE).is_file() else None)
         for name, path in list_variant_folders(folder, index).items()
     }
     changes = {name: variant.written for name, variant in index.variants.items()}
-    return VariantComparison(index.scenario, index.description, runs, changes, folder)
+    first = next(iter(runs.values()))
+    if not is_of_earlier_version(first):
+        return VariantComparison(index.scenario, index.description, runs, changes, folder)
+    stored = migrate_comparison(
+        read_json_object(RunFolder(folder).result_path), get_run_header(first).results
+    )
+    return EarlierComparison(index.scenario, index.description, runs, changes, folder, _stored=stored)

@@ -17,7 +17,7 @@ from journeysim.errors import InputError, Problem, format_command, suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.language import lazy_format
 from journeysim.market.customers.state import OURS
-from journeysim.running.storage.older_runs import add_missing_step_columns
+from journeysim.migration.runs import add_missing_step_columns
 from journeysim.running.storage.store import RunFolder
 from journeysim.scenario.scenario import Option, resolve_option_name
 from journeysim.utils.polars_files import scan_parquet

@@ -330,7 +330,7 @@ def _select_all_options(run: Run, name: str, replication: int | None, keep: Keep
         steps = scan_steps(run)
         return steps if name == STEPS_TABLE else run.visits.lazy()
     if name in RESULT_TABLES:
-        frame = RESULT_TABLES[name].select(run)
+        frame = RESULT_TABLES[name].extract(run)
         # Scripts may rely on getting these three for any run.
         if frame.is_empty() and name not in ("differences", "contrasts", "months"):
             raise refuse_table([run], name)

@@ -27,6 +27,7 @@ from journeysim.answer.remarks import (
     describe_variance_reduction,
     list_permanent_options,
 )
+from journeysim.answer.replay import is_of_earlier_version, refuse_recomputing
 from journeysim.answer.tables import breakdowns, cases as case_tables, over_time, summaries as tables
 from journeysim.answer.tables.breakdowns import Breakdown
 from journeysim.answer.tables.details import build_changes_frame, build_changes_tables
@@ -45,10 +46,17 @@ class ResultTable:
     build: TextBuilder  # returns nothing if the run has no such figures
     select: Callable[[ComparedRun], pl.DataFrame]  # returns the same figures as data
     needs_market: bool = False
+    is_stored: bool = True  # false if its figures need the model, so that an earlier version's run has none
+
+    def extract(self, run: ComparedRun) -> pl.DataFrame:
+        """Return the figures as data, which are empty if the run has none."""
+        return self.select(run) if self.is_stored or not is_of_earlier_version(run) else pl.DataFrame()
 
     def format(self, run: ComparedRun) -> list[DataTable]:
         """Return the printed tables for all options, or nothing if the run has no such figures."""
-        return [] if self.needs_market and not _has_market(run) else self.build(run)
+        if self.needs_market and not _has_market(run):
+            return []
+        return self.build(run) if self.is_stored or not is_of_earlier_version(run) else []
 
 
 def _has_market(run: ComparedRun) -> bool:
@@ -79,7 +87,7 @@ def _get_main_columns(run: ComparedRun) -> Sequence[MetricColumn]:
 
 def _build_summary(run: ComparedRun) -> list[DataTable]:
     table = tables.build_options_table(run, run.options, _get_main_columns(run))
-    if (market := run.scenario.baseline_option.market) is None:
+    if (market := run.scenario.baseline_option.market) is None or is_of_earlier_version(run):
         return [table]
     remarks = (
         describe_horizon(list_permanent_options(run), market.months),
@@ -94,7 +102,8 @@ def _build_differences(run: ComparedRun) -> list[DataTable]:
         return []
     table = tables.build_differences_table(run, run.options, _get_main_columns(run))
     pairing = map(add_full_stop, filter(None, [describe_variance_reduction(others)]))
-    return [replace(table, notes=(*table.notes, *pairing, *describe_main_effects(run).values()))]
+    effects = () if is_of_earlier_version(run) else describe_main_effects(run).values()
+    return [replace(table, notes=(*table.notes, *pairing, *effects))]
 
 
 def _select_observed(run: ComparedRun) -> pl.DataFrame:
@@ -116,7 +125,7 @@ _of_market = partial(ResultTable, needs_market=True)
 RESULT_TABLES: Mapping[str, ResultTable] = {
     "summary": ResultTable(_build_summary, lambda run: run.summary),
     "differences": ResultTable(_build_differences, lambda run: run.differences),
-    "changes": ResultTable(build_changes_tables, build_changes_frame),
+    "changes": ResultTable(build_changes_tables, build_changes_frame, is_stored=False),
     "contrasts": ResultTable(
         lambda run: [tables.build_contrasts_table(run, _get_main_columns(run))] if run.contrasted else [],
         lambda run: run.contrasts,
@@ -221,5 +230,7 @@ def check_table_name(name: str, *others: str) -> str:
 
 def refuse_table(runs: Sequence[ComparedRun], name: str) -> InputError:
     """Return the error for a table that a run has no figures for."""
+    if name in RESULT_TABLES and not RESULT_TABLES[name].is_stored and is_of_earlier_version(runs[0]):
+        return refuse_recomputing(runs[0], "--table", name)
     hint = lazy_format("its tables are: {}", ", ".join(list_table_names(runs)))
     return InputError.at("--table", "this run has no such table", name, hint)

@@ -31,8 +31,7 @@ def count_unmoved_users(
 ) -> tuple[FloatArray, FloatArray]:
     """Return by segment the walk-ins that other hours would take from open channels, and add to them."""
     in_closed_hours, in_new_hours = np.zeros((2, len(segment_map.segments)))
-    has_users = option.channels and option.arrivals.volume_factor and not option.has_former_rules
-    if has_users:
+    if option.channels and option.arrivals.volume_factor:
         for day in days:
             if baseline.hours_on(day) == option.hours_on(day) or is_shut_down(option, day):
                 continue

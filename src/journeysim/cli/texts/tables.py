@@ -9,8 +9,10 @@ from itertools import groupby
 
 from rich.cells import cell_len
 
+from journeysim.answer.earlier.stored_answer import MAIN_TABLES
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
+from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.answer.tables.by_name import (
     CURVE_TABLE,
@@ -90,6 +92,10 @@ class TableRequest:
     def _format_tables(self, run: Run, earlier: str, *, with_details: bool) -> list[str]:
         """Return a block of text for each table, without the notes that ``earlier`` already has."""
         names = dict.fromkeys((*(RESULT_TABLES if _ALL in self.names else ()), *self.names))
+        if with_details and is_of_earlier_version(run):
+            names, with_details = dict.fromkeys((*MAIN_TABLES, *names)), False
+            if not run.recommendation["rows"]:  # then the answer has these tables
+                names = {name: None for name in names if name not in MAIN_TABLES}
         named = list(_build_tables(run, names))
         above = [line for reason in (run.stop.lines() if run.stop else ()) for line in wrap_text(reason)]
         if named:
@@ -129,7 +135,7 @@ def _format_blocks(above: Sequence[str], tables: Sequence[DataTable], earlier: s
 
 def _build_tables(run: Run, names: Iterable[str]) -> Iterator[DataTable]:
     for name in names:
-        if name == "touchpoints":
+        if name == "touchpoints" and not is_of_earlier_version(run):
             from journeysim.report.drawing.counting.figures import add_worst_point  # slow import
 
             yield from (add_worst_point(run, table) for table in RESULT_TABLES[name].format(run))

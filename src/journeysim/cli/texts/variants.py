@@ -5,17 +5,19 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+from journeysim.answer.earlier.comparison import EarlierComparison
 from journeysim.answer.short.layout import MAX_LINES, lay_out_answer
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.cli.texts.answer import (
     capitalise_lines,
     compute_label_indent,
     format_answer,
+    format_stored_reasons,
     format_title,
 )
-from journeysim.cli.texts.tables import TableRequest
+from journeysim.cli.texts.tables import TableRequest, format_data_table
 from journeysim.errors import format_command, format_report_hint
-from journeysim.language import _
+from journeysim.language import _, translate_name
 from journeysim.language.illustration import mark_illustration
 from journeysim.utils.text_tables import DataTable, format_labelled, wrap_text
 
@@ -25,6 +27,8 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
 
     The text consists of a conclusion and a table, followed by whatever is requested for each variant.
     """
+    if isinstance(comparison, EarlierComparison):
+        return _format_stored_comparison(comparison, width, request)
     if not (request.has_details or request.names) and comparison._has_short_answer:
         return _format_short_answer(comparison, width)
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
@@ -56,6 +60,18 @@ def format_comparison(comparison: VariantComparison, width: int, request: TableR
     runs = list(comparison.runs.values())
     answers = [format_answer(run, width, in_full=True) for run in runs] if request.has_details else []
     return request.format_variants(runs, text, answers)
+
+
+def _format_stored_comparison(comparison: EarlierComparison, width: int, request: TableRequest) -> str:
+    *stored, rerun = comparison.lay_out(width)
+    lines = [*format_title(comparison.name, comparison.description, width), "", *stored]
+    if request.has_details or request.names:
+        lines += [*format_data_table(comparison.format_table()), ""]
+    reasons = [
+        "\n".join([translate_name(name), *format_stored_reasons(run, width)]).rstrip()
+        for name, run in comparison.runs.items()
+    ]
+    return request.format_variants(list(comparison.runs.values()), "\n".join([*lines, rerun]), reasons)
 
 
 def _format_short_answer(comparison: VariantComparison, width: int) -> str:

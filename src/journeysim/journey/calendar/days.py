@@ -440,21 +440,18 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
     return None
 
 
-def find_overriding_keys(
-    key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]], year_from: date | None = None
-) -> list[str]:
+def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
     """Return the schedule entries, such as holidays, that override a new entry.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
     Thursday. Such entries therefore stay below the new one, unless the map already overrides them with an
-    overlapping entry that is at least as general as ``key``. With ``year_from``, only an overlap in the year
-    from that date counts, as in the saved runs of earlier versions.
+    overlapping entry that is at least as general as ``key``.
     """
     new = _DayKeyScope(key, names)
     below = list[str]()
     for line in reversed(list(lines)):
         other = _DayKeyScope(line, names)
-        if other.specificity <= new.specificity and other.can_overlap(new, year_from):
+        if other.specificity <= new.specificity and other.can_overlap(new):
             break
         below.append(line)
     return below[::-1]
@@ -484,19 +481,19 @@ class _DayKeyScope:
             return 3
         return 1 if _compile_date_predicate(re.sub(" or (before|after)$", "", term)) is not None else 2
 
-    def can_overlap(self, other: _DayKeyScope, year_from: date | None) -> bool:
+    def can_overlap(self, other: _DayKeyScope) -> bool:
         """Return whether two day selectors, such as ``mon-fri``, can match the same date."""
-        return any(_can_share_date(*terms, year_from) for terms in product(self._terms, other._terms))
+        return any(_can_share_date(*terms) for terms in product(self._terms, other._terms))
 
 
-def _can_share_date(one: str, other: str, year_from: date | None) -> bool:
+def _can_share_date(one: str, other: str) -> bool:
     """Return whether two terms can match the same date. One that depends on the map is assumed to."""
     first = _compile_date_predicate(one)
     second = _compile_date_predicate(other)
     if first is None or second is None:
         return True
     ranges = filter(None, map(_parse_date_range, (one, other)))
-    start = year_from or max((begin for begin, _end in ranges), default=REFERENCE_MONDAY)
+    start = max((begin for begin, _end in ranges), default=REFERENCE_MONDAY)
     days = (start + number * ONE_DAY for number in range(min(366, (date.max - start).days - 7)))
     return any(first(day) and second(day) for day in days)
 

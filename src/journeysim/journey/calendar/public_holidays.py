@@ -33,8 +33,6 @@ _US_TERRITORIES = ("AS", "GU", "MP", "PR", "UM", "VI")
 """Regions of the United States whose banks also close on local holidays."""
 _MAKE_UP_DAYS_SINCE = 2026
 CHINA = ("CN", "CHN")
-FORMER_RULE = " (0.10)"
-"""Marks the country of a run that was saved when weekends at either end of a break were no holidays."""
 
 
 def is_supported_country(code: str) -> bool:
@@ -60,7 +58,7 @@ def _load_holidays(code: str, language: str, category: str = "public") -> Holida
     # Imported lazily, because the import takes 0.2 s and few maps need it.
     from holidays import country_holidays
 
-    country, _, region = code.removesuffix(FORMER_RULE).partition("-")
+    country, _, region = code.partition("-")
     calendar = country_holidays(country, subdiv=region or None)
     if _follows_federal_reserve(code):
         return country_holidays(country, observed=False)

@@ -33,7 +33,7 @@ from journeysim.journey.checks.shifts import (
     warn_of_unused_contracts,
 )
 from journeysim.journey.expected.own_shifts import find_file_queues
-from journeysim.journey.schema.demand import IGNORED_SEGMENT, Appointments, Arrivals, ListedArrivals
+from journeysim.journey.schema.demand import Appointments, Arrivals, ListedArrivals
 from journeysim.journey.schema.hints.problems import MapChecker, make_problem
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile, RosterTable
@@ -739,7 +739,7 @@ def _check_slot_names(checker: MapChecker, rule: Appointments) -> None:
     loc, segments = ("arrivals", "appointments"), checker.journey.segments
     if rule.need is not None:
         checker.check_defined((*loc, "need"), rule.need, "needs")
-    if rule.segment and rule.segment not in segments and not rule.segment.endswith(IGNORED_SEGMENT):
+    if rule.segment and rule.segment not in segments:
         problem = gettext_noop("unknown segment, so booked customers are drawn from all segments")
         checker.warn((*loc, "segment"), problem, rule.segment, suggest_name(rule.segment, segments))
 

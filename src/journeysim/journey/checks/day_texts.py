@@ -17,7 +17,6 @@ from journeysim.journey.calendar.days import (
     parse_day_terms,
 )
 from journeysim.journey.calendar.public_holidays import (
-    FORMER_RULE,
     find_regions_on_holiday,
     get_holiday_name,
     has_bank_holiday_data,
@@ -282,7 +281,7 @@ def describe_calendar_gaps(country: str, years: Iterable[int]) -> Iterator[tuple
             problem = lazy_format(
                 "{} has no holiday schedule for {} yet, so that year has only the statutory holidays and no "
                 "working weekends",
-                country.removesuffix(FORMER_RULE),
+                country,
                 year,
             )
             hint = lazy_format(

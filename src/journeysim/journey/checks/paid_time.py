@@ -46,7 +46,7 @@ def list_new_closures(journey: Journey, day: date) -> tuple[Span, ...]:
     """Return the parts of a date's midday closures that were open when the shifts were planned."""
     if not journey.has_other_hours or (hours := journey.hours_on(day)) is None:
         return ()
-    if journey.planned_hours is None or journey.has_former_rules:
+    if journey.planned_hours is None:
         return hours.pauses
     planned = get_value_for_date(journey.planned_hours.lines, journey.calendar, day)
     return intersect_spans(hours.pauses, planned.spans if planned else ())
@@ -55,21 +55,21 @@ def list_new_closures(journey: Journey, day: date) -> tuple[Span, ...]:
 def sum_paid_break_min(journey: Journey, group: str, day: date) -> int:
     """Return the minutes of a group's breaks that are paid, since an unpaid closure counts towards them."""
     hours = journey.hours_on(day)
-    if hours is None or not hours.pauses or journey.has_former_rules:
+    if hours is None or not hours.pauses:
         return 0
     return sum(work.paid_break_min for work in _iter_paid_work(journey, group, day))
 
 
 def compute_contract_balance_min(journey: Journey, group: str, day: date) -> float:
     """Return an open day's share of what a group's contracts pay beyond the shifts of that calendar week."""
-    if not journey.staff[group].people or journey.has_former_rules:
+    if not journey.staff[group].people:
         return 0.0
     return _spread_contract_balances(journey, day - day.weekday() * ONE_DAY).get((group, day), 0.0)
 
 
 def sum_closed_weeks_min(journey: Journey, group: str, day: date) -> float:
     """Return a group's contracted minutes in the wholly closed calendar weeks that follow an open day."""
-    if not journey.staff[group].people or journey.has_former_rules:
+    if not journey.staff[group].people:
         return 0.0
     weeks_to_reopening = (day.weekday() + (count_days_to_reopening(journey, day) or 0)) // DAYS_PER_WEEK
     if weeks_to_reopening <= 1:

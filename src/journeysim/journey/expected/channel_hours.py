@@ -45,7 +45,7 @@ def choose_usual_map(journey: Journey, baseline: Journey | None, day: date) -> J
     """
     if baseline is None or baseline.arrivals.recorded is not None or not baseline.arrivals.total_scale:
         return journey
-    return journey if journey.has_former_rules or is_shut_down(baseline, day) else baseline
+    return journey if is_shut_down(baseline, day) else baseline
 
 
 def flag_open_minutes(journey: Journey, day: date, channel: str | None = None) -> BoolArray:

@@ -43,7 +43,6 @@ from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import lazy_format
-from journeysim.utils.units import REFERENCE_MONDAY
 
 
 def _copy_apart(data: Any) -> Any:
@@ -54,7 +53,7 @@ def _copy_apart(data: Any) -> Any:
 class Draft:
     """A copy of a document in which values are set and removed, each with the position of its change."""
 
-    def __init__(self, document: Document, model: type[BaseModel], source: Document | None = None) -> None:
+    def __init__(self, document: Document, model: type[BaseModel]) -> None:
         self.data = _copy_apart(document.data)
         self.marks = dict(document.marks)
         self.refused = set(document.refused)
@@ -62,8 +61,6 @@ class Draft:
         self._model = model
         self._original = document
         self._section = document.section
-        is_former = source is not None and source.has_former_line_order
-        self._year_from = REFERENCE_MONDAY if is_former else None
 
     @property
     def document(self) -> Document:
@@ -175,7 +172,7 @@ class Draft:
             if isinstance(keys, str | list)
         }
         others = [line for line in section if line != key]
-        for line in find_overriding_keys(key, others, names, self._year_from):
+        for line in find_overriding_keys(key, others, names):
             section[line] = section.pop(line)
 
     def _remove(self, section: Any, key: str | int, loc: Loc) -> None:

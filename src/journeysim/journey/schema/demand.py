@@ -188,10 +188,6 @@ class ArrivalLogFile(StrictModel):
     )
 
 
-IGNORED_SEGMENT = " (ignored)"
-"""The suffix that marks the slots' segment in a run whose version did not use it."""
-
-
 class Appointments(StrictModel):
     """Customers with appointments, in addition to walk-ins, from a file or from regular time slots."""
 

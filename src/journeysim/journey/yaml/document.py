@@ -66,8 +66,6 @@ class Document:
     attached: Mapping[str, bytes] = field(default_factory=dict, repr=False)
     section: str = ""  # what the top of the document is, such as ``Journey``; see `key_names`
     implied: Mapping[Loc, Implied] = field(default_factory=dict, repr=False)  # see `complete_map`
-    # Whether this is a saved run's scenario whose changes ordered a schedule's lines by one fixed year alone.
-    has_former_line_order: bool = False
 
     @property
     def path(self) -> Path | None:

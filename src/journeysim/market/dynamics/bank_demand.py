@@ -11,7 +11,6 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch.demand.demand_shift import ExpectedVisits
-from journeysim.market.dynamics.former_demand import FormerBranchDemand
 from journeysim.market.dynamics.visit_demand import BranchDemand, find_receivers
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.settings import (
@@ -50,12 +49,11 @@ class BankDemand:
         baseline: Market,
         months: Sequence[TimelineMonth],
         reschedule_share: float,
-        kind: type[BranchDemand] = BranchDemand,
     ) -> BankDemand:
         """Return the demand in some months, leaving out those without a day."""
         pairs = zip(baseline.banks[0].branches, market.banks[0].branches, strict=True)
         months = [month for month in months if month.days]
-        return cls([kind(*pair, months, reschedule_share) for pair in pairs])
+        return cls([BranchDemand(*pair, months, reschedule_share) for pair in pairs])
 
     @property
     def varies_by_month(self) -> bool:
@@ -137,25 +135,21 @@ def find_bank_demand(
     reschedule_share: float,
     *,
     only_run: bool,
-    is_former: bool = False,
 ) -> BankDemand:
     """Return the demand month by month if it varies, and otherwise in some whole ``weeks``.
 
     The months are those of the run or, without ``only_run``, as many of the NPV's as show every change.
-    ``is_former`` asks for what versions up to 1.2.0 simulated.
     """
-    kind = FormerBranchDemand if is_former else BranchDemand
     pairs = zip(market.banks[0].branches, baseline.banks[0].branches, strict=True)
     timings = [find_branch_timing(*pair, market.start_date, market.months) for pair in pairs]
     if any(map(_may_vary, timings)):
-        count_months = _count_former_months if is_former else _count_telling_months
-        count = market.months if only_run else max(map(count_months, timings))
+        count = market.months if only_run else max(map(_count_telling_months, timings))
         months = Timeline.of(market, 0, count).months
-        demand = BankDemand.over(market, baseline, months, reschedule_share, kind)
+        demand = BankDemand.over(market, baseline, months, reschedule_share)
         if demand.varies_by_month:
             return demand
     sample = TimelineMonth(0, tuple(enumerate(weeks)))
-    return BankDemand.over(market, baseline, [sample], reschedule_share, kind)
+    return BankDemand.over(market, baseline, [sample], reschedule_share)
 
 
 def _may_vary(timing: BranchTiming) -> bool:
@@ -175,13 +169,6 @@ def _count_telling_months(timing: BranchTiming) -> int:
         else:
             months = max(months, count_whole_months(timing.start_date, span.last) + 1)
     return min(months, max(timing.months, NPV_MONTHS))
-
-
-def _count_former_months(timing: BranchTiming) -> int:
-    """Return the months of an older run, or those of its NPV if a branch changes only afterwards."""
-    if timing.span is None or count_whole_months(timing.start_date, timing.span.first) < timing.months:
-        return timing.months
-    return max(timing.months, NPV_MONTHS)
 
 
 def _take_fates(visits: ExpectedVisits, month: ExpectedVisits) -> ExpectedVisits:

@@ -19,8 +19,12 @@ from typing import Any
 from matplotlib.figure import Figure
 from PIL import Image
 
+from journeysim.answer.earlier.comparison import EarlierComparison
+from journeysim.answer.earlier.run import EarlierRun
+from journeysim.answer.earlier.stored_answer import build_main_tables, describe_origin, read_stored_answer
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
+from journeysim.answer.replay import describe_rerun
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
@@ -130,6 +134,42 @@ def _render_run(run: Run) -> str:
             *_render_picture(run),
             f"<details><summary>{escape(more)}</summary>{''.join(_render_details(run))}</details>",
         )
+
+
+@notebook_html.register
+def _render_earlier_run(run: EarlierRun) -> str:
+    """Render the answer that an earlier version stored."""
+    with use_language(run.scenario.spoken()):
+        return _render_block(
+            _render_title(translate_name(run.scenario.name)),
+            _render_paragraph(describe_origin(bool(run.recommendation["sentences"]))),
+            *_render_stored_answer(run),
+            _render_paragraph(describe_rerun(run)),
+        )
+
+
+@notebook_html.register
+def _render_earlier_comparison(comparison: EarlierComparison) -> str:
+    """Render the conclusion that an earlier version stored, and the answer of each variant."""
+    with use_language(comparison.scenario.spoken()):
+        parts = [
+            _render_paragraph(describe_origin(bool(comparison.answer))),
+            _render_paragraph(comparison.answer),
+        ]
+        for name, run in comparison.runs.items():
+            parts += [_render_title(translate_name(name)), *_render_stored_answer(run)]
+        title = _render_title(translate_name(comparison.name))
+        return _render_block(title, *parts, _render_paragraph(comparison.describe_rerun()))
+
+
+def _render_stored_answer(run: Run) -> list[str]:
+    answer = read_stored_answer(run)
+    verdict = _render_paragraph(join_sentences(answer.verdict))
+    if not answer.rows:
+        return [verdict, *map(_render_data_table, build_main_tables(run))]
+    table = answer.tabulate(answer.options)
+    notes = map(_render_paragraph, (*answer.notes, *table.notes))
+    return [verdict, _render_table("", table.head, table.rows, text_columns=2), *notes]
 
 
 @notebook_html.register

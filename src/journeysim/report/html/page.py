@@ -15,6 +15,7 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.metric_columns import describe_main_results, select_headline_columns, write_in_full
 from journeysim.answer.recommendation import describe_option, list_option_findings
 from journeysim.answer.remarks import describe_annualisation, describe_sampling
+from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.answer.tables.cases import build_case_tables
 from journeysim.answer.tables.funnel import build_funnels, describe_funnel
@@ -51,6 +52,7 @@ from journeysim.report.html.page_sections import (
     select_shown_options,
     tabulate_compared_options,
 )
+from journeysim.report.html.stored_page import render_stored_page
 from journeysim.report.html.variant_report import render_variant_page
 from journeysim.running.outcome import get_run_header
 from journeysim.utils.files import to_yaml, write_atomically
@@ -76,6 +78,9 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     language : language of the report. The default is the map's language.
     """
     with use_language(run.scenario.spoken(language)), use_language(label_baseline()):
+        first = next(iter(run.runs.values())) if isinstance(run, VariantComparison) else run
+        if is_of_earlier_version(first):
+            return render_stored_page(run, _collect_run_metadata(first), _format_scenario(first))
         return render_variant_page(run) if isinstance(run, VariantComparison) else _render_run_report(run)
 
 
@@ -100,7 +105,6 @@ def _render_run_report(run: Run) -> str:
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
     picture = render_journey_picture(run)
-    scenario_yaml = to_yaml(dict(scenario.settings))
     first_page = build_first_page(run)
     page = load_template("report/html/report.html.j2").render(
         _=_,
@@ -138,11 +142,17 @@ def _render_run_report(run: Run) -> str:
         remarks=collect_run_remarks(run, picture.basis if picture else ()),
         details=fitted[len(tables) :],
         facts=_collect_run_metadata(run),
-        scenario=scenario_yaml if len(scenario_yaml.encode()) <= _MAX_SCENARIO_BYTES else "",
+        scenario=_format_scenario(run),
         data_files={name: len(content) for name, content in sorted(scenario.files.items())},
         has_own_rules=run.has_own_rules,
     )
     return page + "\n"
+
+
+def _format_scenario(run: Run) -> str:
+    """Return a run's scenario as YAML, or nothing if it is too long for a page."""
+    text = to_yaml(dict(run.scenario.settings))
+    return text if len(text.encode()) <= _MAX_SCENARIO_BYTES else ""
 
 
 def write_report(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
@@ -170,8 +180,8 @@ def write_report(run: Run | VariantComparison, path: str | Path, language: Langu
 
 def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
     """Return advice on fonts to install for a report's figures, or an empty string if none are missing."""
-    if isinstance(run, VariantComparison):
-        return ""  # the variants page has no figures
+    if isinstance(run, VariantComparison) or is_of_earlier_version(run):
+        return ""  # their pages have no figures
     journey = run.scenario.baseline_option.journey
     names = [*(option.name for option in run.options), *journey.touchpoints, *journey.queues, *journey.staff]
     stages = [touchpoint.stage for touchpoint in journey.touchpoints.values()]

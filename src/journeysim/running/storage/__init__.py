@@ -1,5 +1,4 @@
 """The folder of a saved run.
 
-``store`` writes and reads it, and ``identity`` gives it its id. ``older_runs`` migrates runs that earlier
-versions saved, and ``older_changes`` their changes.
+``store`` writes and reads it, and ``identity`` gives it its id.
 """

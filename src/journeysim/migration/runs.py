@@ -1,0 +1,88 @@
+"""The result, steps and changes in a run folder of an earlier release. No number is recomputed here."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any, TypeVar
+
+import polars as pl
+
+from journeysim.migration.metrics import find_current_names
+
+Frame = TypeVar("Frame", pl.DataFrame, pl.LazyFrame)
+
+_ADDED_STEP_COLUMNS = (
+    ("server", pl.Int32, "staff_group"),
+    ("case_outcome", pl.String, "visit_score"),
+    ("callback_wait_min", pl.Float64, "case_outcome"),
+)
+"""The name and type of each column that older steps tables lack, and the column that it follows."""
+_RECOMMENDATION_LISTS = ("sentences", "lines", "notes", "rows", "main_notes", "footer", "reasons")
+_CUSTOMER_PARTS = ("metrics", "by_segment", "by_month", "versus_baseline")
+"""The parts of an option's result in which a market's metrics are about customers."""
+_NODE_IDS_SINCE = 17
+_AS_TYPED_SINCE = 28
+_SIGNED_DURATION = re.compile(r"\+[\d.]+ ?(s|min|h|days?)\b")
+"""A change that replaced a duration before `_AS_TYPED_SINCE`, and that now adds to it."""
+
+
+def add_missing_step_columns(steps: Frame) -> Frame:
+    """Add the columns that an older table of visit steps lacks, filled with nulls."""
+    names = steps.collect_schema().names()
+    for name, kind, previous in _ADDED_STEP_COLUMNS:
+        if name not in names:
+            names.insert(names.index(previous) + 1 if previous in names else len(names), name)
+            steps = steps.with_columns(pl.lit(None, dtype=kind).alias(name))
+    return steps.select(names)
+
+
+def has_node_ids(results: int) -> bool:
+    """Return whether a results version numbered its customers by the nodes of the user's network."""
+    return results >= _NODE_IDS_SINCE
+
+
+def migrate_result(stored: Mapping[str, Any], results: int) -> dict[str, Any]:
+    """Return a run's ``result.json`` with today's names, and with every key of a recommendation."""
+    document = dict(_rename(stored, find_current_names(results, of_customers=True)))
+    for_visits = find_current_names(results, of_customers=False)
+    of_customers = _CUSTOMER_PARTS if "months" in document else ()
+    document["options"] = [
+        {key: part if key in of_customers else _rename(part, for_visits) for key, part in option.items()}
+        for option in document.get("options", ())
+    ]
+    empty = {"option": None, "undecided": None, **{key: [] for key in _RECOMMENDATION_LISTS}}
+    document["recommendation"] = empty | {"by_other_rules": None} | (document.get("recommendation") or {})
+    return document
+
+
+def migrate_comparison(stored: Mapping[str, Any], results: int) -> dict[str, Any]:
+    """Return the ``comparison`` in the ``result.json`` of a run with variants, with today's names."""
+    names = find_current_names(results, of_customers=True)
+    comparison: dict[str, Any] = _rename(stored.get("comparison", {}), names)
+    return comparison
+
+
+def _rename(data: Any, names: Mapping[str, str]) -> Any:
+    """Rename metrics in plain data: keys such as ``segment/young/METRIC``, and values of ``metric``."""
+    if isinstance(data, list):
+        return [_rename(each, names) for each in data]
+    if not isinstance(data, Mapping):
+        return data
+    renamed = {}
+    for key, value in data.items():
+        scope, slash, metric = key.rpartition("/")
+        is_metric = key == "metric" and isinstance(value, str)
+        new_value = names.get(value, value) if is_metric else _rename(value, names)
+        renamed[scope + slash + names.get(metric, metric)] = new_value
+    return renamed
+
+
+def list_reread_changes(scenario: Mapping[str, Any], results: int) -> Iterator[str]:
+    """Yield the paths of the changes in a saved scenario that meant something else to its results version."""
+    if results >= _AS_TYPED_SINCE:
+        return
+    for part in (scenario, *scenario["options"].values()):
+        for path, value in part.get("set", {}).items():
+            if _SIGNED_DURATION.match(str(value)):
+                yield path
