@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 from tests.conftest import ROOT
 
-from journeysim.catalogue.metric_table import FIGURES, to_current_metric
+from journeysim.catalogue.metric_table import FIGURES
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import Scenario
 
@@ -26,7 +26,7 @@ def block(name: str) -> Scenario:
 def test_every_metric_is_documented() -> None:
     page = (ROOT / "docs/reference/metrics.md").read_text(encoding="utf-8")
     listed = re.findall(r"^- `(\w+)`: ", page, re.MULTILINE)
-    assert sorted(listed) == sorted(map(to_current_metric, FIGURES))
+    assert sorted(listed) == sorted(FIGURES)
 
 
 @pytest.mark.slow

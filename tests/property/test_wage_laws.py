@@ -15,8 +15,6 @@ from journeysim.branch.model.day_plan import compute_daily_staff_cost, compute_w
 from journeysim.journey.checks.duties import list_daily_work
 from journeysim.journey.checks.salaries import sum_over_year
 from journeysim.journey.expected.closed_dates import get_actual_hours
-from journeysim.running.execution import Execution
-from journeysim.running.storage.older_runs import restore_former_rules
 
 DAYS = [date(2027, 1, 4) + timedelta(days=number) for number in range(21)]
 ALL_DAY, LUNCH = "09:00-17:00", "09:00-12:00, 13:00-17:00"
@@ -174,14 +172,6 @@ def test_other_hours_are_priced_by_contracts():
     scenario = load(make_map({"people": {"Anna": 20}}), {"hours.wed": "closed"}, days=5, replications=2)
     card = Scorecard(journeysim.run(scenario, jobs=1, steps=False))
     assert card.is_cost_entered(card.others[0])
-
-
-def test_an_older_run_paid_only_its_rosters():
-    scenario = restore_former_rules(load(make_map(CONTRACTS), {"hours.mon-fri": "09:00-12:00"}), 30)
-    assert compute_weekly_paid_hours(scenario.options[1].journey, DAYS[:7]) == {"tellers": 30}
-    assert "paid in full" not in str(scenario.warnings)
-    rerun = Execution().prepared(scenario)
-    assert compute_weekly_paid_hours(rerun.options[1].journey, DAYS[:7]) == {"tellers": 56.5}
 
 
 @pytest.mark.parametrize("closed", ["2027-01-06", "2027-01-04..2027-01-15", "2027-03-03"])

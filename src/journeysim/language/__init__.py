@@ -317,8 +317,10 @@ def add_details(text: str, details: Iterable[str]) -> str:
 
 
 def join_sentences(sentences: Iterable[str]) -> str:
-    """Join translated sentences with spaces, or without spaces in Chinese."""
-    return ("" if get_language() == "zh" else " ").join(sentences)
+    """Join translated sentences with spaces, which Chinese needs only after a sentence in English."""
+    if get_language() != "zh":
+        return " ".join(sentences)
+    return "".join(f"{each} " if each.endswith(".") else each for each in sentences).removesuffix(" ")
 
 
 def render_message(language: str, text: str) -> str:

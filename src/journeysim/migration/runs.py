@@ -1,9 +1,9 @@
-"""The result, steps and changes in a run folder of an earlier release. No number is recomputed here."""
+"""What differs in the run folders of earlier releases, by results version. No number is recomputed here."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, TypeVar
 
 import polars as pl
@@ -22,7 +22,13 @@ _RECOMMENDATION_LISTS = ("sentences", "lines", "notes", "rows", "main_notes", "f
 _CUSTOMER_PARTS = ("metrics", "by_segment", "by_month", "versus_baseline")
 """The parts of an option's result in which a market's metrics are about customers."""
 _NODE_IDS_SINCE = 17
+_SOUND_BLAME_SINCE = 23
+_BARE_COUNT_SINCE = 26
 _AS_TYPED_SINCE = 28
+_REPLAYED_SINCE = 33
+_MOOD_SINCE = 34
+_STAFF_GROUP = re.compile(r"(.*\.)?staff\.[^.]+")
+"""A path whose number replaced the whole group before `_BARE_COUNT_SINCE`, and now only its count."""
 _SIGNED_DURATION = re.compile(r"\+[\d.]+ ?(s|min|h|days?)\b")
 """A change that replaced a duration before `_AS_TYPED_SINCE`, and that now adds to it."""
 
@@ -84,5 +90,28 @@ def list_reread_changes(scenario: Mapping[str, Any], results: int) -> Iterator[s
         return
     for part in (scenario, *scenario["options"].values()):
         for path, value in part.get("set", {}).items():
-            if _SIGNED_DURATION.match(str(value)):
+            is_bare_count = isinstance(value, int) and _STAFF_GROUP.fullmatch(path)
+            if _SIGNED_DURATION.match(str(value)) or (is_bare_count and results < _BARE_COUNT_SINCE):
                 yield path
+
+
+def has_mood_in_curves(results: int) -> bool:
+    """Return whether a results version's curves could fall before the first step."""
+    return results >= _MOOD_SINCE
+
+
+def has_sound_blame(results: int) -> bool:
+    """Return whether a results version's tables never blame a pleasant step, such as one after a delay."""
+    return results >= _SOUND_BLAME_SINCE
+
+
+def may_be_replayed(results: int) -> bool:
+    """Return whether today's model usually reproduces the runs of a results version."""
+    return results >= _REPLAYED_SINCE
+
+
+def migrate_limits(only: Sequence[Any] | None) -> Sequence[Any]:
+    """Return the limits of a stored question as a list, although a release allowed, and stored, only one."""
+    if only and isinstance(only[0], str):
+        return [only]
+    return only or ()

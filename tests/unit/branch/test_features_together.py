@@ -18,7 +18,6 @@ from journeysim.journey.expected.workload import find_overloads
 from journeysim.journey.load import parse_journey
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
-from journeysim.running.storage.older_runs import restore_former_rules
 
 WEEK = [date(2027, 3, 1) + timedelta(days=number) for number in range(7)]
 FILES = """
@@ -144,9 +143,8 @@ def test_a_closed_friday_keeps_the_back_offices_saturday():
     assert thursday - wednesday == 3 * 10 * 10
 
 
-@pytest.mark.parametrize(("results", "missed"), [(30, 40), (31, 20)])
-def test_an_older_run_keeps_the_web_users_that_it_lost(results, missed):
+def test_shorter_hours_lose_no_web_users():
     journey = parse_journey(WEB_AND_DESK).set("channels.web.out_of_hours_per_hour", 0)
     scenario = load(journey, options={"Today": {}, "Early": {"hours.mon-fri": "10:00-14:00"}})
-    today, early = restore_former_rules(scenario, results).options
-    assert early.expected_beside(today).missed.sum() == pytest.approx(missed)
+    today, early = scenario.options
+    assert early.expected_beside(today).missed.sum() == pytest.approx(20)

@@ -6,9 +6,6 @@ from pathlib import Path
 import pytest
 
 import journeysim
-from journeysim.journey.yaml.document import Document
-from journeysim.running.storage.older_runs import restore_former_meanings
-from journeysim.scenario.grid import list_grid_points
 
 MONDAY = date(2027, 1, 4)
 CLINIC = """
@@ -73,26 +70,9 @@ def test_a_plain_zero_among_changes_draws_a_warning(load, grid, warns):
 
 
 @pytest.mark.slow
-def test_an_older_run_opens_with_what_it_simulated():
+def test_an_older_run_names_the_bare_count_that_meant_a_whole_group():
     (folder,) = (Path(__file__).parents[2] / "kept/3/runs").glob("new-year-in-china-*")
-    scenario = journeysim.open_run(folder).scenario
-    journey = scenario.options[1].journey
-    assert journey.staff["cashiers"].count == 2
-    assert not journey.staff["cashiers"].cost_per_hour
-    assert journey.booked_on(MONDAY).segment is None
-    assert not any("unknown segment" in each.problem for each in scenario.warnings)
-
-
-def test_an_older_run_keeps_its_grid_and_its_columns():
-    saved = {
-        "options": {"nurses=3": {"set": {"staff.nurses": 3}}},
-        "set": {"segments.staff.share": 1, "branches.East.staff.nurses": 2},
-        "journey": {"arrivals": {"appointments": {"file": "booked.csv", "segment": "kind"}}},
-    }
-    restored = restore_former_meanings(Document(saved, "saved"), 25).data
-    assert list_grid_points(restored) == {"nurses=3": {"staff.nurses": 3}}
-    assert restored["set"] == {"segments.staff.share": 1, "branches.East.staff.nurses": {"count": 2}}
-    assert restored["journey"] == saved["journey"]
+    assert "the change to staff.cashiers is now read differently" in journeysim.open_run(folder).notes[-1]
 
 
 def test_a_market_warns_of_slots_for_a_segment_without_customers(load):

@@ -9,9 +9,8 @@ from typing import Any, cast
 
 import polars as pl
 
-from journeysim.answer.earlier.stored_answer import describe_origin, lay_out_results, read_stored_answer
+from journeysim.answer.earlier.stored_answer import describe_origin, lay_out_results
 from journeysim.answer.replay import describe_rerun
-from journeysim.answer.short.answer import ShortAnswer
 from journeysim.answer.variant_comparison import MAIN_RESULTS_SCHEMA, VariantComparison
 from journeysim.answer.variant_verdict import VariantVerdict
 from journeysim.catalogue.metric_table import add_metric_names
@@ -67,9 +66,6 @@ class EarlierComparison(VariantComparison):
 
     def _write_opening(self) -> str:
         return self.write_answer()
-
-    def _build_variant_answers(self) -> dict[str, ShortAnswer]:
-        return {name: read_stored_answer(run) for name, run in self.runs.items()}
 
     @cached_property
     def _main_results(self) -> pl.DataFrame:

@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-import math
-from collections.abc import Mapping
-from typing import Any
-
-from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.replay import describe_rerun
 from journeysim.answer.run_result import Run
-from journeysim.answer.short.answer import ShortAnswer
-from journeysim.answer.short.cells import AnswerRow, Cell
+from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.short.layout import lay_out_in_full
 from journeysim.answer.tables.by_name import RESULT_TABLES
 from journeysim.language import _, join_sentences
@@ -19,32 +13,6 @@ from journeysim.utils.text_tables import DEFAULT_WIDTH, DataTable, wrap_text
 MAIN_TABLES = ("summary", "differences")
 """The tables that stand in for the answer's own, if that was not stored."""
 _MAX_COLUMNS = 5
-
-
-def read_stored_answer(run: Run) -> ShortAnswer:
-    """Return the stored answer, whose verdict and rows are empty as far as none were stored."""
-    stored = run.recommendation
-    others = tuple(name for name in run if name != run.scenario.baseline)
-    return ShortAnswer(
-        verdict=tuple(stored["sentences"]),
-        baseline=run.scenario.baseline,
-        options=others,
-        shown=others,
-        rows=tuple(map(_read_row, stored["rows"])),
-        notes=tuple(stored["main_notes"]),
-        footer=tuple(stored["footer"]),
-        lines=tuple(stored["lines"]),
-    )
-
-
-def _read_row(row: Mapping[str, Any]) -> AnswerRow:
-    cells = {
-        each["option"]: Cell(
-            each["text"], math.nan if each["value"] is None else each["value"], each["judgement"]
-        )
-        for each in row["cells"]
-    }
-    return AnswerRow(row["link"], MetricKey(*(row[name] for name in MetricKey._fields)), row["label"], cells)
 
 
 def list_stored_reasons(run: Run) -> list[str]:
@@ -72,10 +40,10 @@ def lay_out_stored_answer(run: Run, width: int = DEFAULT_WIDTH) -> list[str]:
 
 def lay_out_results(run: Run, width: int = DEFAULT_WIDTH) -> list[str]:
     """Return the lines of a stored verdict, its table and its notes."""
-    answer = read_stored_answer(run)
+    answer = build_short_answer(run)
     if answer.rows:
-        notes = (line for note in answer.notes for line in wrap_text(f"! {note}", "  ", width))
-        return [*lay_out_in_full(answer, width), *notes]
+        notes = [line for note in answer.notes for line in wrap_text(f"! {note}", "  ", width)]
+        return lay_out_in_full(answer, width, ["", *notes])
     lines = (
         [*wrap_text(join_sentences(answer.verdict), "", width), *answer.lines, ""] if answer.verdict else []
     )

@@ -102,8 +102,7 @@ def _build_differences(run: ComparedRun) -> list[DataTable]:
         return []
     table = tables.build_differences_table(run, run.options, _get_main_columns(run))
     pairing = map(add_full_stop, filter(None, [describe_variance_reduction(others)]))
-    effects = () if is_of_earlier_version(run) else describe_main_effects(run).values()
-    return [replace(table, notes=(*table.notes, *pairing, *effects))]
+    return [replace(table, notes=(*table.notes, *pairing, *describe_main_effects(run).values()))]
 
 
 def _select_observed(run: ComparedRun) -> pl.DataFrame:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from journeysim.answer.estimates.gain_sources import round_npv
 from journeysim.answer.estimates.results import OptionResult
+from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.accounts import compare_incomes
 from journeysim.answer.short.answer import rank_rows
@@ -17,6 +18,8 @@ from journeysim.language import _
 
 def describe_money(run: Run, as_is: str, to_be: str) -> str:
     """State what to-be costs or earns net against as-is and, with a market, its NPV with the range."""
+    if is_of_earlier_version(run):  # today's year would misprice its stored days
+        return ""
     ranking = rank_rows(run)
     card = ranking.card
     before, after = (next(each for each in card.options if each.name == name) for name in (as_is, to_be))

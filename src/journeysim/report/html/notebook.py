@@ -21,7 +21,7 @@ from PIL import Image
 
 from journeysim.answer.earlier.comparison import EarlierComparison
 from journeysim.answer.earlier.run import EarlierRun
-from journeysim.answer.earlier.stored_answer import build_main_tables, describe_origin, read_stored_answer
+from journeysim.answer.earlier.stored_answer import build_main_tables, describe_origin
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
 from journeysim.answer.replay import describe_rerun
@@ -163,7 +163,7 @@ def _render_earlier_comparison(comparison: EarlierComparison) -> str:
 
 
 def _render_stored_answer(run: Run) -> list[str]:
-    answer = read_stored_answer(run)
+    answer = build_short_answer(run)
     verdict = _render_paragraph(join_sentences(answer.verdict))
     if not answer.rows:
         return [verdict, *map(_render_data_table, build_main_tables(run))]

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from journeysim.answer.earlier.stored_answer import describe_origin, list_stored_reasons, read_stored_answer
+from journeysim.answer.earlier.stored_answer import describe_origin, list_stored_reasons
 from journeysim.answer.replay import describe_rerun
 from journeysim.answer.run_result import Run
-from journeysim.answer.short.answer import ShortAnswer
+from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.tables.by_name import RESULT_TABLES
 from journeysim.answer.tables.summaries import drop_repeated_notes
 from journeysim.answer.variant_comparison import VariantComparison
@@ -56,7 +56,7 @@ def _build_part(variant: str, run: Run) -> _Part:
     tables = drop_repeated_notes(table for each in RESULT_TABLES.values() for table in each.format(run))
     return _Part(
         translate_name(variant),
-        read_stored_answer(run),
+        build_short_answer(run),
         list_stored_reasons(run),
         list(map(fit_table_to_page, tables)),
     )

@@ -91,7 +91,7 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet = book.add_worksheet(_("Answer"))
     sheet.set_column(0, 0, 24, bold)
     sheet.set_column(1, 1, 110, wrapped)
-    answers = comparison._build_variant_answers()
+    answers = {name: build_short_answer(run, "page") for name, run in comparison.runs.items()}
     lines = [(comparison.name, comparison.description), (_("Answer"), comparison._write_opening())]
     lines += [(name, join_sentences(answer.verdict)) for name, answer in answers.items()]
     lines += [(_("Notes"), note) for note in comparison.write_notes()]

@@ -8,9 +8,6 @@ from journeysim.branch.model.day_plan import list_ordinary_days
 from journeysim.cli.texts.map_lines import describe_volume
 from journeysim.journey.calendar.days import find_overriding_keys
 from journeysim.journey.load import parse_journey
-from journeysim.journey.yaml.parser import parse_yaml
-from journeysim.running.storage.older_runs import restore_former_meanings
-from journeysim.scenario.loading.scenario_loader import scenario_from_document
 from journeysim.utils.files import to_yaml
 
 OPEN = "09:00-17:00"
@@ -78,12 +75,3 @@ def test_ordinary_days_leave_out_the_written_dates():
     dates = [day.date for day in list_ordinary_days(journey, 20)]
     assert len(dates) == 20
     assert date(2027, 1, 12) not in dates
-
-
-@pytest.mark.parametrize(("results", "is_open"), [(33, True), (34, False)])
-def test_a_saved_run_keeps_the_hours_that_it_simulated(results, is_open):
-    options = {"Today": {}, "Closed": {"set": {"hours.2028-03-13": "closed"}}}
-    text = to_yaml({"scenario": "Closure", "journey": BRANCH, "options": options})
-    saved, _problems = parse_yaml(text, "saved.yaml", None)
-    scenario = scenario_from_document(restore_former_meanings(saved, results))
-    assert bool(scenario.options[1].journey.hours_on(date(2028, 3, 13))) == is_open

@@ -227,7 +227,7 @@ def build_drawing_content(
     return DrawingContent(
         title=format_display_name(journey.name),
         description=format_display_name(journey.description),
-        caption=" · ".join(captions),
+        caption=" · ".join(filter(None, captions)),
         stages=tuple(stages),
         cards=tuple(cards),
         routes=routes,

@@ -17,6 +17,7 @@ from journeysim.branch.model.plan import compile_map
 from journeysim.language import _
 from journeysim.market.settings import MarketBranch
 from journeysim.market.timing import find_timing
+from journeysim.migration.runs import may_be_replayed
 from journeysim.report.drawing.counting.saved_steps import convert_steps_to_ledger
 from journeysim.report.drawing.counting.time_costs import flag_slow_parts
 from journeysim.running.execution import Execution
@@ -35,8 +36,6 @@ _MIN_REPLICATIONS = 4
 _MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
 _MAX_PERIOD_VISITS = 500_000
 _TYPICAL_METRICS = ("wait_mean_min", "service_mean_min", "good_visits_fraction")
-_FIRST_REPLAYED_RESULTS = 33
-"""The results version of 1.2.0, whose runs a replay usually reproduces, and which so keep their curves."""
 _BATCHES = 8
 """Number of periods into which a small sample is divided, so that options can be compared."""
 
@@ -87,7 +86,7 @@ def _uses_saved_steps(run: Run) -> bool:
 
 def _may_be_reproduced(run: Run) -> bool:
     """Return whether a replay is worth trying before a run's saved steps are used."""
-    return not run.has_own_rules and get_run_header(run).results >= _FIRST_REPLAYED_RESULTS
+    return not run.has_own_rules and may_be_replayed(get_run_header(run).results)
 
 
 def _needs_new_simulation(run: Run) -> bool:
