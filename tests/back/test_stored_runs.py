@@ -104,6 +104,8 @@ def test_every_stored_step_comes_back(folder):
 def test_every_output_gives_the_stored_answer(folder, tmp_path, monkeypatch):
     monkeypatch.setattr("journeysim.answer.decision.decide._build_decision", None)
     stored = read_result(folder).get("recommendation", {})
+    # Python's outputs name arguments in place of flags.
+    sentences = [each.partition("--")[0] for each in stored.get("sentences", [])]
     cells = [cell["text"] for row in stored.get("rows", []) for cell in row["cells"]]
     run = journeysim.open_run(folder)
     book = CalamineWorkbook.from_path(str(run.to_excel(tmp_path / "run.xlsx")))
@@ -113,7 +115,8 @@ def test_every_output_gives_the_stored_answer(folder, tmp_path, monkeypatch):
     texts = [str(run), *pages]
     origin = "This is the answer that it stored." if stored else "stored its tables but no answer"
     for text in map(squash, [*texts, workbook]):
-        assert all(squash(each) in text for each in [*stored.get("sentences", []), origin])
+        assert all(squash(each) in text for each in [*sentences, origin])
+        assert str(KEPT) not in text or text == squash(str(run))
         assert ("Pythoncall" if run.has_own_rules else "scenario.yaml") in text
     assert all(squash(cell) in text for text in map(squash, texts) for cell in cells)
 

@@ -18,7 +18,7 @@ from journeysim.answer.estimates.comparable_metrics import make_metrics_comparab
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.metrics import Metric
 from journeysim.catalogue.metric_table import FIGURES
-from journeysim.errors import InputError, InputWarning, format_command
+from journeysim.errors import InputError, InputWarning, format_command, format_shell_command
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.running.outcome import RunData
 from journeysim.running.storage.store import RunFolder
@@ -54,12 +54,23 @@ def is_of_earlier_version(run: RunData) -> bool:
     return run._is_earlier
 
 
-def describe_rerun(run: RunData, folder: Path | None = None) -> str:
-    """Return the sentence that says how to simulate a saved run again, or the whole one in ``folder``."""
+def describe_rerun(run: RunData, folder: Path | None) -> str:
+    """Return the sentence that says how to simulate a run again, given its folder or that of all variants."""
+    return _word_rerun(run, _format_rerun(folder))
+
+
+def describe_shared_rerun(run: RunData, folder: Path | None) -> str:
+    """Return `describe_rerun` for a file that is passed on, and that must not show this computer's paths."""
+    assert folder is not None
+    saved = RunFolder(Path(folder.resolve().name)).scenario_path
+    return _word_rerun(run, format_shell_command(["journeysim", "run", saved.as_posix()]))
+
+
+def _word_rerun(run: RunData, command: str) -> str:
     if run.has_own_rules:
         return _("For today's answer, repeat the Python call that made this run.")
     sentence = _("For today's answer, or one in another language, simulate it again: {command}")
-    return sentence.format(command=_format_rerun(folder or run.folder))
+    return sentence.format(command=command)
 
 
 def refuse_recomputing(run: RunData, *flags: str) -> InputError:

@@ -10,7 +10,7 @@ from typing import Any, cast
 import polars as pl
 
 from journeysim.answer.earlier.stored_answer import describe_origin, lay_out_results
-from journeysim.answer.replay import describe_rerun
+from journeysim.answer.replay import describe_rerun, describe_shared_rerun
 from journeysim.answer.variant_comparison import MAIN_RESULTS_SCHEMA, VariantComparison
 from journeysim.answer.variant_verdict import VariantVerdict
 from journeysim.catalogue.metric_table import add_metric_names
@@ -36,11 +36,7 @@ class EarlierComparison(VariantComparison):
             lines += [*wrap_text(self.answer, "", width), ""]
         for name, run in self.runs.items():
             lines += [translate_name(name), *lay_out_results(run, width), ""]
-        return [*lines, self.describe_rerun()]
-
-    def describe_rerun(self) -> str:
-        """Return the sentence that says how to simulate all variants again."""
-        return describe_rerun(next(iter(self.runs.values())), self.folder)
+        return [*lines, describe_rerun(next(iter(self.runs.values())), self.folder)]
 
     @property
     def best(self) -> dict[str, str | None]:
@@ -62,7 +58,8 @@ class EarlierComparison(VariantComparison):
 
     def write_basis(self) -> list[str]:
         """Return where the answer comes from, and how to get today's."""
-        return [describe_origin(bool(self.answer)), self.describe_rerun()]
+        rerun = describe_shared_rerun(next(iter(self.runs.values())), self.folder)
+        return [describe_origin(bool(self.answer)), rerun]
 
     def _write_opening(self) -> str:
         return self.write_answer()

@@ -15,6 +15,7 @@ from journeysim.answer.estimates.results import Comparison, MetricKey, OptionRes
 from journeysim.answer.replay import refuse_recomputing, warn_of_new_simulation
 from journeysim.answer.run_result import NPV_SCHEMA, Run
 from journeysim.language import get_language, translate_name, use_language
+from journeysim.language.python_terms import name_arguments
 from journeysim.running.outcome import RunData
 from journeysim.statistics import Difference, Estimate
 
@@ -42,7 +43,9 @@ class EarlierRun(Run):
 
     def __str__(self) -> str:
         with use_language(self.scenario.spoken()):
-            return "\n".join([translate_name(self.scenario.name), "", *lay_out_stored_answer(self)])
+            *lines, rerun = lay_out_stored_answer(self)
+            answer = name_arguments("\n".join([translate_name(self.scenario.name), "", *lines]))
+            return f"{answer}\n{rerun}"
 
     @cached_property
     def options(self) -> tuple[OptionResult, ...]:

@@ -35,7 +35,7 @@ def build_main_tables(run: Run) -> list[DataTable]:
 def lay_out_stored_answer(run: Run, width: int = DEFAULT_WIDTH) -> list[str]:
     """Return the lines of a stored answer, between its origin and the command for a rerun."""
     origin = describe_origin(bool(run.recommendation["sentences"]))
-    return [*wrap_text(origin, "", width), "", *lay_out_results(run, width), describe_rerun(run)]
+    return [*wrap_text(origin, "", width), "", *lay_out_results(run, width), describe_rerun(run, run.folder)]
 
 
 def lay_out_results(run: Run, width: int = DEFAULT_WIDTH) -> list[str]:

@@ -24,7 +24,7 @@ from journeysim.answer.earlier.run import EarlierRun
 from journeysim.answer.earlier.stored_answer import build_main_tables, describe_origin
 from journeysim.answer.metric_columns import add_full_stop
 from journeysim.answer.remarks import describe_sampling
-from journeysim.answer.replay import describe_rerun
+from journeysim.answer.replay import describe_shared_rerun
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.by_name import list_table_names
@@ -144,7 +144,7 @@ def _render_earlier_run(run: EarlierRun) -> str:
             _render_title(translate_name(run.scenario.name)),
             _render_paragraph(describe_origin(bool(run.recommendation["sentences"]))),
             *_render_stored_answer(run),
-            _render_paragraph(describe_rerun(run)),
+            _render_paragraph(describe_shared_rerun(run, run.folder)),
         )
 
 
@@ -152,14 +152,15 @@ def _render_earlier_run(run: EarlierRun) -> str:
 def _render_earlier_comparison(comparison: EarlierComparison) -> str:
     """Render the conclusion that an earlier version stored, and the answer of each variant."""
     with use_language(comparison.scenario.spoken()):
+        origin, rerun = comparison.write_basis()
         parts = [
-            _render_paragraph(describe_origin(bool(comparison.answer))),
+            _render_paragraph(origin),
             _render_paragraph(comparison.answer),
         ]
         for name, run in comparison.runs.items():
             parts += [_render_title(translate_name(name)), *_render_stored_answer(run)]
         title = _render_title(translate_name(comparison.name))
-        return _render_block(title, *parts, _render_paragraph(comparison.describe_rerun()))
+        return _render_block(title, *parts, _render_paragraph(rerun))
 
 
 def _render_stored_answer(run: Run) -> list[str]:

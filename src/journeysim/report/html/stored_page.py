@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from journeysim.answer.earlier.stored_answer import describe_origin, list_stored_reasons
-from journeysim.answer.replay import describe_rerun
+from journeysim.answer.replay import describe_shared_rerun
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import ShortAnswer, build_short_answer
 from journeysim.answer.tables.by_name import RESULT_TABLES
@@ -36,7 +36,7 @@ def render_stored_page(result: Run | VariantComparison, facts: Mapping[str, str]
     else:
         runs, name, description = {"": result}, result.scenario.name, result.scenario.description
         verdict = result.recommendation["sentences"]
-    rerun = describe_rerun(next(iter(runs.values())), result.folder)
+    rerun = describe_shared_rerun(next(iter(runs.values())), result.folder)
     page = load_template("report/html/stored.html.j2").render(
         _=_,
         join_sentences=join_sentences,
