@@ -57,8 +57,9 @@ def migrate_result(stored: Mapping[str, Any], results: int) -> dict[str, Any]:
         {key: part if key in of_customers else _rename(part, for_visits) for key, part in option.items()}
         for option in document.get("options", ())
     ]
-    empty = {"option": None, "undecided": None, **{key: [] for key in _RECOMMENDATION_LISTS}}
-    document["recommendation"] = empty | {"by_other_rules": None} | (document.get("recommendation") or {})
+    empty: dict[str, Any] = {"option": None, "undecided": None}
+    empty |= {key: [] for key in _RECOMMENDATION_LISTS} | {"by_other_rules": None}
+    document["recommendation"] = empty | (document.get("recommendation") or {})
     return document
 
 

@@ -48,6 +48,6 @@ def lay_out_results(run: Run, width: int = DEFAULT_WIDTH) -> list[str]:
         [*wrap_text(join_sentences(answer.verdict), "", width), *answer.lines, ""] if answer.verdict else []
     )
     for table in (part for whole in build_main_tables(run) for part in whole.split(_MAX_COLUMNS)):
-        notes = (line for note in table.notes for line in wrap_text(note, "", width))
+        notes = [line for note in table.notes for line in wrap_text(note, "", width)]
         lines += [*table.format_lines(width), *notes, ""]
     return lines
