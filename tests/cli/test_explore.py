@@ -85,7 +85,7 @@ def test_map_without_a_market_is_explained_in_the_requested_language(open_served
     "arguments",
     [
         "nothing.yaml", "lesson.yaml", "map.yaml --customers 0", "map.yaml --model rumour",
-        "map.yaml --file missing/page.html", "workshop.yaml --model none",
+        "map.yaml -o missing/page.html", "workshop.yaml --model none",
     ],
 )  # fmt: skip
 def test_invalid_input_is_rejected(folder, arguments):
@@ -105,7 +105,7 @@ def test_demo_links_to_its_own_map_or_else_to_the_city_branch(folder, file, name
 def test_file_is_written_with_a_progress_bar(folder, monkeypatch):
     monkeypatch.setenv("TERM", "xterm")
     monkeypatch.setattr("journeysim.explore.offline._MAX_STOPS", 2)
-    arguments = "workshop.yaml --replications 2 --jobs 1 --file page.html"
+    arguments = "workshop.yaml --replications 2 --jobs 1 -o page.html"
     done = journeysim("explore", *arguments.split(), folder=folder, at_terminal=True)
     assert done.returncode == 0, done.stderr
     assert re.fullmatch(r"page\.html: 0\.\d MB; works offline\n", done.stdout)

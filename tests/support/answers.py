@@ -5,9 +5,11 @@ from dataclasses import replace
 
 from rich.cells import cell_len
 
+from journeysim.answer.decision.decide import decide
 from journeysim.answer.recommendation import describe_reasons, recommend_option
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.tables.details import list_findings
+from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 
@@ -28,6 +30,17 @@ def read_table(run):
     """Return the cells of the answer's table by label, in the order of the scenario's options."""
     rows = build_short_answer(run).rows
     return {row.label.strip(): tuple(row.cells[name].text for name in run) for row in rows}
+
+
+def read_values(run):
+    """Return the numbers of `read_table`, with shares in percent."""
+    rows = build_short_answer(run).rows
+    return {row.label.strip(): tuple(row.cells[name].value for name in run) for row in rows}
+
+
+def read_main_caveats(run):
+    decision = decide(run)
+    return phrase_findings(decision.main_caveats, decision.terms)
 
 
 def check_short_answer(run):

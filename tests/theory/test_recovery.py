@@ -65,8 +65,8 @@ def iter_parameters(journey, fit):
     for segment, by_need in fit.patience.items():
         truth = journey.segments[segment].patience
         for need, patience in by_need.items():
-            if patience.family == truth.family:
-                yield f"patience of {segment}, {need}", patience.mean_s, 60 * truth.mean_min()
+            if patience.fitted and patience.fitted.family == truth.family:
+                yield f"patience of {segment}, {need}", patience.fitted.mean_s, 60 * truth.mean_min()
 
 
 def iter_routing_shares(journey, name, found):

@@ -14,7 +14,7 @@ import polars as pl
 import pytest
 import yaml
 from scipy import stats
-from tools.interface import MAP
+from tests.support.smallest import MAP
 from tools.python_reference import list_entries
 
 import journeysim

@@ -11,10 +11,7 @@ from tests.support.answers import explain_choice
 from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
-from journeysim.journey.yaml.reader import read_document
-from journeysim.market.network.files import read_network
-from journeysim.market.network.schema import NetworkForm
-from journeysim.tables.csv_files import escape_formulas, unescape_formulas
+from journeysim.tables.csv_files import escape_formulas, unescape_column
 
 EXITS = [
     {"to": "leave", "outcome": "declined", "probability": 0.3},
@@ -67,15 +64,4 @@ def test_escaped_formulas_can_be_restored():
     texts = pl.Series("text", ["=1+1", "'=1", "plain"])
     safe = pl.select(escape_formulas(pl.lit(texts))).to_series()
     assert safe.to_list() == ["'=1+1", "''=1", "plain"]
-    assert pl.select(unescape_formulas(pl.lit(safe))).to_series().equals(texts)
-
-
-def test_read_network_requires_a_large_enough_market(tmp_path):
-    (tmp_path / "ties.csv").write_text("from,to\na,b\nb,c\n", encoding="utf-8")
-    (tmp_path / "s.yaml").write_text("network: {file: ties.csv}\n", encoding="utf-8")
-    arguments = NetworkForm(file="ties.csv"), read_document(tmp_path / "s.yaml"), ("network",)
-    network, problems = read_network(*arguments, 4)
-    assert (network.ties.tolist(), problems) == ([1, 2, 1, 0], [])
-    network, (problem,) = read_network(*arguments, 2)
-    assert network is None
-    assert "at most 2 people" in problem.problem
+    assert unescape_column(safe).equals(texts)

@@ -117,15 +117,6 @@ def _list_open_parts(scenario: Scenario) -> pl.DataFrame:
     return pl.DataFrame(rows, {"option": pl.String, "month": pl.Int64, "part": pl.Int64}, orient="row")
 
 
-def to_leave_one_out(values: FloatArray) -> FloatArray:
-    """Return the mean of the values with each one left out in turn.
-
-    For jackknife pseudo-values, these means are the leave-one-out estimates.
-    """
-    mean = values.mean()
-    return np.asarray(mean - (values - mean) / (values.size - 1))
-
-
 def to_pseudovalues(leave_one_out: FloatArray) -> FloatArray:
     """Convert leave-one-out estimates to jackknife pseudo-values."""
     mean = leave_one_out.mean()

@@ -64,11 +64,6 @@ def escape_formulas(texts: pl.Expr) -> pl.Expr:
     return texts.str.replace(_NEEDS_ESCAPE.pattern, "'$1")
 
 
-def unescape_formulas(texts: pl.Expr) -> pl.Expr:
-    """Remove the apostrophes that `escape_formulas` added."""
-    return texts.str.replace(_ESCAPED.pattern, "$1")
-
-
 def unescape_cell(text: str) -> str:
     """Remove the apostrophe that was added to stop a CSV cell from being read as a formula."""
     return _ESCAPED.sub(r"\1", text) if text.startswith("'") else text

@@ -178,26 +178,6 @@ class PatienceFit:
     largest_gap: float  # largest deviation between the curve and the best-fitting family
     gave_up: IntervalEstimate  # abandonment rate
 
-    # These properties are public: analysts' scripts read them from the result of `fit_branch`.
-
-    @property
-    def family(self) -> str:
-        """The name of the distribution fitted to customers' patience.
-
-        This is the name used in a map, or ``empirical`` if the Kaplan-Meier curve is used.
-        """
-        return "empirical" if self.fitted is None else self.fitted.family
-
-    @property
-    def mean_s(self) -> IntervalEstimate | None:
-        """The mean of the fitted distribution in seconds, if one was fitted."""
-        return None if self.fitted is None else self.fitted.mean_s
-
-    @property
-    def shape(self) -> IntervalEstimate | None:
-        """The shape parameter of the fitted distribution, or None if it has none."""
-        return None if self.fitted is None else self.fitted.shape
-
 
 def fit_patience(
     wait_s: FloatArray, reneged: BoolArray, min_reneged: int = MIN_SAMPLE_SIZE

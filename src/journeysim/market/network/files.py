@@ -12,7 +12,6 @@ from pathlib import Path
 from journeysim.errors import InputError, Problem
 from journeysim.journey.data_files import data_fault_to_problem, find_data_file
 from journeysim.journey.yaml.document import Document, Loc
-from journeysim.language import lazy_format
 from journeysim.market.network.columns import (
     find_node_columns,
     find_tie_columns,
@@ -22,7 +21,6 @@ from journeysim.market.network.columns import (
     unfold_ties,
 )
 from journeysim.market.network.edge_list import EdgeList, NetworkTable, build_edge_list
-from journeysim.market.network.graph import Network
 from journeysim.market.network.graph_files import UnknownFormatError, parse_graph
 from journeysim.market.network.schema import NetworkForm
 from journeysim.tables.faults import DataFileError
@@ -61,20 +59,6 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
         return None, [data_fault_to_problem(document, loc, fault)]
     except InputError as error:
         return None, list(error.problems)
-
-
-def read_network(
-    form: NetworkForm, document: Document, loc: Loc, people: int
-) -> tuple[Network | None, list[Problem]]:
-    """Read a social network from files, and map its nodes to the simulated population."""
-    edges, problems = read_edge_list(form, document, loc)
-    if edges is None:
-        return None, problems
-    if edges.size > people:
-        problem = lazy_format("the network must have at most {} people", people)
-        fault = DataFileError("file", problem, lazy_format("{} people", edges.size))
-        return None, [data_fault_to_problem(document, loc, fault)]
-    return edges.to_network(people), problems
 
 
 @contextlib.contextmanager

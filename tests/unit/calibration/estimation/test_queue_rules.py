@@ -94,8 +94,8 @@ def test_patience_is_recovered_from_who_had_left_when_called(shape):
     rng = np.random.default_rng(1)
     wait_s, patience_s = rng.exponential(600, 3000).round(), 1200 * rng.weibull(shape, 3000)
     fit = fit_bounded_patience(wait_s, patience_s < wait_s, patience_s < wait_s)
-    assert fit.family == ("exponential" if shape == 1 else "weibull")
-    assert fit.mean_s.value == pytest.approx(patience_s.mean(), rel=0.08)
+    assert fit.fitted.family == ("exponential" if shape == 1 else "weibull")
+    assert fit.fitted.mean_s.value == pytest.approx(patience_s.mean(), rel=0.08)
     assert np.median(fit.curve_s) == pytest.approx(np.median(patience_s), rel=0.08)
 
 

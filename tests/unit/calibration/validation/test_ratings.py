@@ -6,9 +6,9 @@ from pathlib import Path
 
 import polars as pl
 import pytest
+from tests.support.answers import read_main_caveats
 
 from journeysim.answer.finished_run import run
-from journeysim.answer.recommendation import summarise_basis
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.validation.ratings import classify_ratings
@@ -90,7 +90,7 @@ def test_ratings_generated_by_the_model_agree_with_it(tmp_path: Path):
     assert made.journey.observed_satisfaction == pytest.approx(own, abs=1e-4)
     lines = [
         line
-        for line in summarise_basis(run(made.journey, replications=1, jobs=1))
+        for line in read_main_caveats(run(made.journey, replications=1, jobs=1))
         if "who abandoned the queue" in line
     ]
     assert lines[0].endswith(

@@ -95,8 +95,6 @@ def _find_appointments(card: Scorecard, option: OptionResult) -> Iterator[Findin
             "few_appointments" if round(booked_now) else "no_appointments",
             n=Count(n),
             lacking=Count(n - round(booked_now)),
-            later=Count(0),
-            share=Share(after.behaviour.choosing.another_time),
         )
         return
     by_branch = (_find_fewer_slots(*maps, before.weeks) for maps in card.list_map_pairs(option))

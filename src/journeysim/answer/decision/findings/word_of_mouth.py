@@ -54,9 +54,7 @@ def find_word_of_mouth(card: Scorecard, option: OptionResult) -> Iterator[Findin
         is_decisive = bool(card.get_gain_distribution(option).pays_off) and npv.own.mean <= 0
         if is_decisive or (is_clear and customers is not None and round(customers.heard.mean)):
             whole, step = card.get_gain_distribution(option).spread, round_npv(card, option).step
-            yield Finding.of(
-                "npv_parts", **npv._asdict(), whole=whole, largest=card.largest_npv, rounding=step
-            )
+            yield Finding.of("npv_parts", **npv._asdict(), whole=whole, rounding=step)
     if is_decisive:
         yield Finding.of("pays_by_word_of_mouth")
     elif customers is not None and is_clear and round(customers.own.mean) * change.gain <= 0:

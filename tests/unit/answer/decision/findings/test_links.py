@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from tests.support.answers import read_main_caveats
 from tests.support.records.churning_bank import MAP
 
 import journeysim
 from journeysim import report
-from journeysim.answer.recommendation import describe_basis, summarise_basis
+from journeysim.answer.recommendation import describe_basis
 from journeysim.answer.remarks import collect_assumptions
 
 pytestmark = pytest.mark.usefixtures("without_long_horizon")
@@ -36,7 +37,7 @@ def test_nothing_is_said_without_the_banks_own_links():
 @pytest.mark.slow
 def test_own_and_assumed_links_are_listed():
     result = run({RATIO: "1.04 to 1.06"}, tenures=[5, 50])
-    assert summarise_basis(result)[-2:] == (
+    assert read_main_caveats(result)[-2:] == (
         "from the bank's own data: arrivals and service times, how waits affect churn, customers' tenures",
         "still assumed: how waits affect satisfaction, the churn rate, the effect of word of mouth",
     )
@@ -47,7 +48,7 @@ def test_own_and_assumed_links_are_listed():
 def test_weak_evidence_and_a_doubled_wait_are_warned_of():
     changes = {RATIO: "0.5 to 0.9", "behaviour.churn.hazard_ratio_source": "table"}
     options = {"Busy": {"arrivals.volume_factor": 0.22}, "Two": {"staff.tellers.count": 2}}
-    basis = "\n".join(summarise_basis(run(changes, options)))
+    basis = "\n".join(read_main_caveats(run(changes, options)))
     for warning in (
         "too few to help",
         "confounding",
@@ -59,7 +60,7 @@ def test_weak_evidence_and_a_doubled_wait_are_warned_of():
 
 @pytest.mark.slow
 def test_a_ratio_beyond_the_models_reach_is_reported():
-    assert "the most that the model can reproduce" in summarise_basis(run({RATIO: 9}))[-1]
+    assert "the most that the model can reproduce" in read_main_caveats(run({RATIO: 9}))[-1]
 
 
 def test_assumptions_list_a_ratio_that_only_an_option_sets():

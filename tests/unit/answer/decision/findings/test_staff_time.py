@@ -7,7 +7,13 @@ from functools import cache
 
 import polars as pl
 import pytest
-from tests.support.answers import check_short_answer, explain_choice, read_table, read_verdict
+from tests.support.answers import (
+    check_short_answer,
+    explain_choice,
+    read_table,
+    read_values,
+    read_verdict,
+)
 from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
@@ -15,7 +21,7 @@ from journeysim.answer.decision.decide import decide
 from journeysim.answer.decision.findings.staff_time import find_freed_time
 from journeysim.answer.decision.records import Finding, Verdict
 from journeysim.answer.estimates.scorecard import Scorecard
-from journeysim.answer.tables.headline import build_headline_table
+from journeysim.answer.short.answer import build_short_answer
 from journeysim.language import use_language
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
@@ -186,10 +192,9 @@ def test_value_of_freed_time_enters_no_cost(compare):
 
 def test_most_valuable_freed_time_wins_and_is_in_the_table(compare):
     run = compare("Dear", "Cheap", "Free")
-    table = build_headline_table(run)
-    assert table.required == ("Today", "Free", "Cheap")
-    hours = next(column for column in table.columns if "checkers" in column.heading)
-    assert hours.numbers[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
+    assert build_short_answer(run).shown[:2] == ("Free", "Cheap")
+    hours = next(values for label, values in read_values(run).items() if "checkers" in label)
+    assert hours[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
 
 
 def test_changed_workloads_are_only_those_that_change(compare):
