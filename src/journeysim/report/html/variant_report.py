@@ -109,7 +109,7 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.write_row(0, 0, head, bold)
     shares, numbers = (book.add_format({"num_format": text}) for text in ("0.0%", "#,##0.0"))
     for number, (variant, option, metric, mean, *others, is_rising) in enumerate(
-        comparison.table.iter_rows(), start=1
+        comparison.table.drop("metric_name").iter_rows(), start=1
     ):
         sheet.write_row(
             number, 0, (*map(translate_name, (variant, option)), METRICS[metric].phrases[get_language()])

@@ -24,10 +24,8 @@ _MIN_USE = 0.01
 
 def find_overrated_steps(card: Scorecard) -> Iterator[Finding]:
     """Yield the short staffed steps that options add or remove, and the delays that they split or join."""
-    steps = {option.name: names for option in card.others if (names := _list_changed_steps(card, option))}
-    if steps:
-        names = list(dict.fromkeys(name for each in steps.values() for name in each))
-        yield Finding.of("short_step_is_service", options=tuple(steps), steps=tuple(map(Key, names)))
+    if names := dict.fromkeys(name for option in card.others for name in _list_changed_steps(card, option)):
+        yield Finding.of("short_step_is_service", steps=tuple(map(Key, names)))
     splits = {
         split.name: routes
         for option in card.others

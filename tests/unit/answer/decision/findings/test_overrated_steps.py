@@ -78,7 +78,7 @@ WITHOUT_DOOR = {"set": {"needs.loan.start": "apply"}, "remove": ["touchpoints.do
     ],
 )
 def test_a_short_staffed_step_that_comes_or_goes_is_noted(today, option, is_said):
-    expected = {"options": ("Changed",), "steps": ("door",)} if is_said else None
+    expected = {"steps": ("door",)} if is_said else None
     assert find(run(today, option), GREETING) == expected
 
 
