@@ -100,13 +100,7 @@ def collect_referenced_files(file: Path) -> list[Path]:
         if path.suffix == ".yaml":
             text = path.read_text(encoding="utf-8")
             lessons = re.findall(r"^(?:extends|then): ([\w-]+)", text, re.MULTILINE)
-            # Without data/years.json, a lesson has to simulate its long-term results again, which takes
-            # minutes.
-            names = [
-                *re.findall(r"[\w.]+/[\w./-]+\w", text),
-                *(f"{name}.yaml" for name in lessons),
-                "data/years.json",
-            ]
+            names = [*re.findall(r"[\w.]+/[\w./-]+\w", text), *(f"{name}.yaml" for name in lessons)]
             referenced = [Path(os.path.normpath(path.parent / name)) for name in names]
             pending += [path for path in referenced if path.is_file() and path.is_relative_to(SHIPPED_DIR)]
             pending += path.parent.glob(f"{path.stem}.*.yaml")

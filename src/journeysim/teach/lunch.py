@@ -32,13 +32,8 @@ from journeysim.teach.lunch_days import (
 )
 from journeysim.teach.npv_need import omit_npv
 from journeysim.teach.playback import PlaybackDay, simulate_playback_day
-from journeysim.teach.year_projection import (
-    compute_year_id,
-    count_initial_customers,
-    load_saved_year,
-    run_year,
-    save_year,
-)
+from journeysim.teach.stored_years import load_year, write_cache
+from journeysim.teach.year_projection import compute_year_id, count_initial_customers, run_year
 from journeysim.utils.units import WEEKDAYS, format_time
 
 _STAFF_COUNT_RANGE = range(3, 7)
@@ -141,7 +136,12 @@ class LunchGame:
         Only schedules that have been simulated are included. The reference is `best_plan`. A loss is 0 if it
         is not significant, and negative if the lunch plan keeps more customers.
         """
-        return dict(load_saved_year(self._lesson, self._year_id).get("lost", {}))
+        return dict(load_year(self._year_id).get("lost", {}))
+
+    @property
+    def year_data(self) -> dict[str, Any]:
+        """The losses that are known so far, in the form in which they are stored."""
+        return {"run": self._year_id, "lost": dict(sorted(self.lost.items()))}
 
     def build_game_data(
         self, pack: Callable[[Sequence[PlaybackDay]], int] = lambda _days: 0, progress: Progress | None = None
@@ -231,7 +231,7 @@ class LunchGame:
     ) -> None:
         """Simulate how many customers the bank loses in a year under each staff lunch break schedule.
 
-        The results are saved. Losses are relative to the best plan. Plans with known results are skipped.
+        The results are cached. Losses are relative to the best plan. Plans with known results are skipped.
         """
         with self._simulation_lock:
             asked = [plan for plan in plans if plan not in self.lost]
@@ -249,7 +249,7 @@ class LunchGame:
             for option in result.options[1:]:
                 gain = option.versus_baseline["customers_end"].difference
                 self.lost[option.name] = round(-gain.difference, 1) if gain.high < 0 or gain.low > 0 else 0.0
-            save_year(self._lesson, {"run": self._year_id, "lost": dict(sorted(self.lost.items()))})
+            write_cache("year", self._year_id, self.year_data)
 
 
 class _LunchStaff(NamedTuple):

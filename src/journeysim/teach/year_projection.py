@@ -1,4 +1,4 @@
-"""The effect of a lesson's change on the number of customers, simulated by `run` and saved with the lesson.
+"""The effect of a lesson's change on the number of customers, simulated by `run`.
 
 A lesson's year is an ordinary scenario with the default seed, replications and parameter sampling, so
 ``journeysim run`` prints the same numbers for the same change.
@@ -6,12 +6,9 @@ A lesson's year is an ordinary scenario with the default seed, replications and 
 
 from __future__ import annotations
 
-import contextlib
-import json
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -25,7 +22,6 @@ from journeysim.answer.estimates.uncertainty import MIN_SAMPLES_FOR_PERCENTILES,
 from journeysim.answer.finished_run import run
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
-from journeysim.errors import StoppedEarly
 from journeysim.language import gettext_noop
 from journeysim.market.retention.churn import BASE_REASONS
 from journeysim.running.progress import Progress
@@ -35,12 +31,9 @@ from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
 from journeysim.teach.npv_need import may_show_npv, omit_npv
 from journeysim.teach.progress import ProgressFactory, ignore_progress
+from journeysim.teach.stored_years import load_year, write_cache
 from journeysim.teach.summary_screen import is_reworded, record_chain
 from journeysim.teach.town_screen import TownArchive
-from journeysim.utils.files import make_folder, read_json_object, write_atomically
-
-SAVED_YEARS_FILE = Path("data") / "years.json"
-"""The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
 
 Interval = tuple[float, float, float]
 """A mean and the limits of its 95% confidence interval."""
@@ -74,6 +67,10 @@ class YearProjection:
     # the mean waits of the town and the chain, as arguments of `write_day_screens`; only in generated lessons
     waits: Mapping[str, Any] = field(default_factory=dict)
 
+    def to_data(self) -> dict[str, Any]:
+        """Return the fields that are filled in, as JSON data."""
+        return {key: value for key, value in asdict(self).items() if value != {}}
+
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
         """Return how much a change to a branch shifts a metric on average, or None if not significant."""
         mean, low, high = self.differences[metric]
@@ -85,7 +82,7 @@ def project_years(
 ) -> list[YearProjection | None]:
     """Return the one-year simulation results of each training lesson.
 
-    Results that are not yet saved are simulated and saved. Lessons with the same baseline are simulated in
+    Results that are not yet stored are simulated and cached. Lessons with the same baseline are simulated in
     one run, so that they share its warm-up.
 
     Returns
@@ -131,7 +128,7 @@ def project_years(
                 year = replace(year, chain=chain, clear=_judge_as_answer(result, right), waits=waits)
                 towns[year_id].keep(result, right)
             years[year_id] = year
-            save_year(lesson, {key: value for key, value in asdict(year).items() if value != {}})
+            write_cache("year", year_id, year.to_data())
     return [
         replace(years[year_id], town=towns[year_id].film(lesson, start_progress))
         if year_id in towns
@@ -153,7 +150,7 @@ def _load_projection(lesson: Lesson, year_id: str) -> YearProjection | None:
     """Return a lesson's saved year, or None if it must be simulated."""
     assert lesson.year is not None
     try:
-        year = YearProjection(**load_saved_year(lesson, year_id))
+        year = YearProjection(**load_year(year_id))
     except TypeError:  # not saved, or saved with other fields
         return None
     return None if is_reworded(year.chain, lesson.year) else year
@@ -268,41 +265,3 @@ def count_initial_customers(lesson: Lesson) -> int:
     """
     market = lesson.year.baseline_option.market if lesson.year is not None else None
     return 0 if market is None else count_our_customers(market)
-
-
-def load_saved_year(lesson: Lesson, year_id: str) -> dict[str, Any]:
-    """Load a training lesson's saved one-year results, or return an empty dict if there are none.
-
-    The results are looked up by id in the lesson's folder.
-    """
-    saved = _read_saved_years(lesson).values()
-    return next((year for year in saved if isinstance(year, dict) and year.get("run") == year_id), {})
-
-
-def save_year(lesson: Lesson, year: Mapping[str, Any]) -> None:
-    """Save the results of a year-long simulation in the lesson's folder, if there is one."""
-    if lesson.document.folder is None:
-        return
-    # The lessons that a scenario generates are named after its options, which other scenarios may share.
-    name = lesson.name if lesson.folder is not None else f"{lesson.document.file}: {lesson.name}"
-    # Read the file again, because another process may have updated it.
-    write_saved_years(lesson.document.folder / SAVED_YEARS_FILE, {**_read_saved_years(lesson), name: year})
-
-
-def write_saved_years(file: Path, years: Mapping[str, Any]) -> None:
-    """Write the one-year results of training lessons to a file, unless its folder is read-only.
-
-    The results are keyed by lesson name.
-    """
-    # Write one line per lesson, to keep diffs small.
-    lines = [f"{json.dumps(name)}: {json.dumps(year)}" for name, year in sorted(years.items())]
-    with contextlib.suppress(StoppedEarly):
-        make_folder(file.parent)
-        write_atomically(file, ("{\n" + ",\n".join(lines) + "\n}\n").encode())
-
-
-def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
-    """Read all cached one-year simulation results from a lesson's folder."""
-    if lesson.document.folder is None:
-        return {}
-    return read_json_object(lesson.document.folder / SAVED_YEARS_FILE)

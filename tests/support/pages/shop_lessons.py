@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 import journeysim
+from journeysim.running import caches
 from journeysim.teach import LessonPage, load_lessons, town_screen, year_projection
 
 SHOP = """\
@@ -32,15 +33,18 @@ def name_town(_run, option):
 
 
 def teach(folder, options, language="en", film=name_town):
-    """Return the page for some options, and the runs that it needed."""
+    """Return the page for some options, and the runs that it needed. The folder holds the cache too."""
     runs = []
 
     def run_year(scenario, _progress):
-        runs.append(journeysim.run(scenario, jobs=1, steps=False, progress=None))
+        runs.append(journeysim.run(scenario, jobs=1, steps=False, progress=None, reuse=False))
         return runs[-1]
 
     (folder / "shop.yaml").write_text(SHOP + options, encoding="utf-8")
     with pytest.MonkeyPatch.context() as patch:
+        patch.delenv("JOURNEYSIM_NO_REUSE")
+        patch.setenv("JOURNEYSIM_CACHE_DIR", str(folder / "cache"))
+        patch.setattr(caches, "_MIN_FREE_BYTES", 0)
         patch.setattr(year_projection, "run_year", run_year)
         patch.setattr(town_screen, "build_town_data", film)
         return LessonPage(load_lessons(folder / "shop.yaml", language)).build_document(), runs

@@ -298,6 +298,7 @@ def test_unplayable_branch_is_rejected_with_a_reason(
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("with_reuse")
 def test_year_is_simulated_in_the_background_and_cached(tmp_path: Path) -> None:
     lesson = game(tmp_path, MARKET)
     page = LessonPage([lesson])

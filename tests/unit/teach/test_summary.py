@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import base64
-import json
 import shutil
 from dataclasses import replace
 
 import pytest
 from tests.support.pages.shop_lessons import FASTER, SLOWER, teach
 from tests.support.pages.trainer_page import go_to, read_drawn_texts, record_drawn_texts, step
-
-from journeysim.teach import year_projection
-from journeysim.teach.year_projection import SAVED_YEARS_FILE
 
 pytestmark = pytest.mark.slow
 
@@ -74,18 +70,8 @@ def test_a_new_label_reaches_the_chain(folder):
     assert "新机器" in document.lessons[0]["chain"]["title"]
 
 
-def test_a_year_saved_without_a_chain_still_opens(taught, folder):
-    saved = json.loads((folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
-    del saved["shop.yaml: Faster"]["chain"]
-    year_projection.write_saved_years(folder / SAVED_YEARS_FILE, saved)
-    document, runs = teach(folder, FASTER)
-    assert (runs, document.lessons[0]["year"]) == ([], taught[1].lessons[0]["year"])
-    assert "chain" not in document.lessons[0]
-
-
 def test_an_option_that_bypasses_service_has_no_chain_and_no_long_run(tmp_path, monkeypatch):
     monkeypatch.delattr("journeysim.running.tasks.MarketTask._project_long")
     (lesson,) = teach(tmp_path, "  Flyers: {new_customers: 40}\n")[0].lessons
     assert lesson["year"]
     assert "chain" not in lesson
-    assert "chain" not in (tmp_path / SAVED_YEARS_FILE).read_text(encoding="utf-8")

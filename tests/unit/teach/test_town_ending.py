@@ -104,10 +104,17 @@ def test_a_second_session_needs_no_run_in_either_language(taught, tmp_path):
     assert restored.differences.equals(taught[2].differences)
 
 
+def test_nothing_is_written_beside_the_scenario(taught):
+    names = {path.name for path in taught[0].iterdir() if path.suffix != ".html"}
+    assert names == {"shop.yaml", "cache"}
+
+
 def test_a_damaged_archive_is_replaced(taught, tmp_path):
     folder = shutil.copytree(taught[0], tmp_path / "shop")
-    (file,) = (folder / town_screen.SAVED_TOWNS_FOLDER).iterdir()
-    file.write_bytes(file.read_bytes()[:100])
+    file = max((folder / "cache").iterdir(), key=lambda entry: entry.stat().st_size)
+    content = bytearray(file.read_bytes())
+    content[len(content) // 2] ^= 1
+    file.write_bytes(content)
     document, runs = teach(folder, FASTER)
     assert (len(runs), document.lessons[0]["town"]["title"]) == (1, "Faster")
 

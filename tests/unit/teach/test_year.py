@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
@@ -19,7 +20,7 @@ from journeysim import load_scenario, run, what_if
 from journeysim.running import tasks
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.teach import Lesson, LessonPage, add_translations, load_lesson, load_lessons, year_projection
-from journeysim.teach.year_projection import SAVED_YEARS_FILE, project_years
+from journeysim.teach.year_projection import project_years
 from journeysim.teach.year_screen import build_year_data, find_nearest_guess, generate_guesses
 
 MARKET = {"customers": 300, "months": 2, "warm_up_months": 1}
@@ -103,20 +104,32 @@ def test_written_lesson_simulates_no_npv_and_a_later_run_does(monkeypatch: pytes
 
 
 @pytest.mark.slow
-def test_year_is_simulated_once_for_all_languages_and_replaces_an_outdated_one(
+@pytest.mark.usefixtures("with_reuse")
+def test_year_is_simulated_once_for_all_languages_and_kept_only_in_the_cache(
     tmp_path: Path, runs: list[int]
 ) -> None:
     (tmp_path / "ill.yaml").write_text(f"market: {json.dumps(MARKET)}\n{SMALL_LESSON}", encoding="utf-8")
     (tmp_path / "ill.zh.yaml").write_text("extends: ill.yaml\nlanguage: zh\nlesson: 病了\n", encoding="utf-8")
-    saved = tmp_path / SAVED_YEARS_FILE
-    saved.parent.mkdir()
-    saved.write_text('{"ill": {"run": "0", "replications": 10}, "other": {"run": "1"}}', encoding="utf-8")
+    own = tmp_path / "data" / "years.json"
+    own.parent.mkdir()
+    own.write_text("[2025, 2026]", encoding="utf-8")
     lessons = [*add_translations(load_lessons(tmp_path / "ill.yaml"))]
     english, chinese = project_years(lessons)
     assert english == chinese
     assert project_years(lessons)[1].today == english.today
     assert runs == [2]
-    assert list(json.loads(saved.read_text(encoding="utf-8"))) == ["ill", "other"]
+    assert own.read_text(encoding="utf-8") == "[2025, 2026]"
+    shutil.rmtree(tmp_path / "cache")
+    project_years(lessons)
+    assert runs == [2, 2]
+
+
+@pytest.mark.slow
+def test_copy_of_a_bundled_lesson_needs_no_simulation(tmp_path: Path, runs: list[int]) -> None:
+    for folder in ("lessons", "journeys"):
+        shutil.copytree(ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("years.json"))
+    (year,) = project_years([load_lesson(tmp_path / "lessons" / "one-teller-ill.yaml")])
+    assert (year.replications, runs) == (16, [])
 
 
 @pytest.mark.parametrize("right", [1, 2, 3, 4])
