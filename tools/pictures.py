@@ -329,11 +329,11 @@ def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
     def save(name: str) -> None:
         save_screenshot(tab.screenshot(), PICTURES / "lessons" / f"{name}{suffix}.png")
 
-    tab.evaluate("() => { journeysim.state.round = -1; }")  # so that the first day comes next
     # First enter three teams' plans (the first staggers its breaks, the last eats at noon), then a single
     # team's plan to get its one-year result.
     go_to("who-eats-at-noon", "stand", "3", "PageDown", *"123433442223")
     save("who-eats-at-noon")
+    tab.evaluate("journeysim.newGame()")
     go_to("who-eats-at-noon", "price", "1", "PageDown", *"2223")
     go_to("one-teller-ill", "reveal", *"2223")
     save("one-teller-ill")

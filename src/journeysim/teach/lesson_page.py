@@ -242,8 +242,8 @@ _FOLDERS = (ANIMATION_FOLDER, Path(__file__).parent / "page")
 _SCRIPTS = (
     "trace.js", "figures.js", "people.js", "cause.js", "scene.js", "film.js", "person.js", "days.js",
     "year.js", "hands.js", "quiz.js", "case.js", "screens.js", "lunch_scene.js", "lunch.js",
-    "lunch_cards.js", "staff.js", "crowd.js", "player.js", "town_player.js", "journey_lesson.js",
-    "controls.js", "page.js",
+    "lunch_state.js", "lunch_cards.js", "staff.js", "crowd.js", "player.js", "town_player.js",
+    "journey_lesson.js", "controls.js", "page.js",
 )  # fmt: skip
 
 

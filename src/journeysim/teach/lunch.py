@@ -166,6 +166,7 @@ class LunchGame:
             if progress is not None:
                 progress(_ROUNDS * len(days), _ROUNDS * len(kinds))
         return {
+            "id": f"{self._lesson.name} {self._year_id}",  # under which the browser keeps the teams' plans
             "group": list(self.journeys[0].staff).index(self._staff.group),  # index of the staff group
             "eaters": self._staff.people,
             "plans": self.plans,

@@ -121,7 +121,7 @@ def project_years(
             scenario = omit_npv(scenario)
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
         chain = record_chain(result) if is_generated else {}
-        for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
+        for year_id, (left, right) in zip(batch, sides, strict=True):
             year = _summarise_year(result, left, right, year_id)
             if year_id in towns:
                 waits = _read_waits(result, left, right)

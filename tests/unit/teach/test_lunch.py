@@ -6,6 +6,7 @@ import http.client
 import json
 import threading
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -126,7 +127,7 @@ def test_audience_roles_match_simulated_customers(shipped: Path, lunch_game: Lun
     two = lunch_game.played_days
     assert len(two) == 2
     for people, plan in ((5, [1, 1, 1, 1]), (21, [0, 1, 2, 3]), (40, [1, 1, 2, 3])):
-        page.evaluate("people => { journeysim.state.room.people = people; }", people)
+        page.evaluate("people => { journeysim.state.lunch.people = people; }", people)
         number = lunch_game.plans.index("".join(str(plan.count(hour)) for hour in range(4)))
         for day, (kind, place) in enumerate(zip(two, select_rounds(two, 1)[0], strict=True)):
             crowd = kind.crowds[place]
@@ -204,6 +205,64 @@ def test_keys_set_lunch_hours_and_plans_survive_reload(shipped: Path, opened: Op
     # The other half of the audience starts with an empty plan.
     page.keyboard.press("h")
     assert planned(page)[1] == [[None] * 4]
+
+
+@pytest.mark.slow
+def test_game_survives_a_visit_to_the_next_lesson(lunch_document, tmp_path: Path, opened: Open) -> None:
+    (first,) = lunch_document.lessons
+    second = {**first, "key": "next", "game": {**first["game"], "id": "next"}}
+    path = tmp_path / "page.html"
+    path.write_text(replace(lunch_document, lessons=[first, second]).render_html(), encoding="utf-8")
+    page = opened(path.as_uri())
+    begin(page, 2, "33441234")
+    go_to(page, "pension")
+    page.keyboard.type("11224321")
+    go_to(page, "monday")
+    played = planned(page), page.evaluate("journeysim.room([0, 1, 2, 3])")
+    page.keyboard.press("PageDown")
+    page.wait_for_function("() => journeysim.state.lesson === 'next'")
+    assert planned(page) == [[[None] * 4] * 3] * 2
+    page.reload()
+    ready(page)
+    page.keyboard.press("PageUp")
+    page.wait_for_function("() => journeysim.state.step === 'monday'")
+    assert (planned(page), page.evaluate("journeysim.room([0, 1, 2, 3])")) == played
+    assert not page.said
+
+
+@pytest.mark.slow
+def test_only_a_confirmed_new_game_erases_the_plans(shipped: Path, opened: Open) -> None:
+    page = opened(shipped.as_uri())
+    begin(page, 2, "3344")
+    plans = planned(page)
+    page.keyboard.press("ArrowLeft")
+    page.keyboard.press("ArrowUp")
+    for key in ("PageDown", "PageUp", " ", "Enter", "Escape"):
+        page.keyboard.press("4")
+        assert page.is_visible("text=Start a new game?")
+        page.keyboard.press(key)
+        assert (page.is_visible("#menu"), step(page), planned(page)) == (False, "room", plans)
+    go_to(page, "plan")
+    page.click("#more")
+    page.click("text=New game…")
+    page.click("text=Erase the plans")
+    assert (step(page), planned(page)) == ("room", [[[None] * 4] * 2] * 2)
+    assert not page.said
+
+
+@pytest.mark.slow
+def test_another_game_at_the_same_address_starts_afresh(lunch_document, tmp_path: Path, opened: Open) -> None:
+    path = tmp_path / "page.html"
+    path.write_text(lunch_document.render_html(), encoding="utf-8")
+    page = opened(path.as_uri())
+    begin(page, 2, "3344")
+    other = game(tmp_path, **THREE)
+    same_name = (tmp_path / f"{other.name}.yaml").rename(tmp_path / "who-eats-at-noon.yaml")
+    path.write_text(LessonPage([load_lesson(same_name)]).build_document().render_html(), encoding="utf-8")
+    page.reload()
+    ready(page)
+    assert (step(page), planned(page)[0]) == ("room", [[None] * 3] * 3)
+    assert not page.said
 
 
 @pytest.mark.slow

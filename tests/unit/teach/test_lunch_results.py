@@ -103,14 +103,14 @@ def test_no_plan_beats_the_best_plan_of_the_year_on_the_days_played(lunch_game: 
 def test_story_spreads_beyond_those_who_gave_up(shipped: str, opened: Open) -> None:
     page = opened(shipped)
     for people in (12, 21, 40, 60):
-        page.evaluate("people => { journeysim.state.room.people = people; }", people)
+        page.evaluate("people => { journeysim.state.lunch.people = people; }", people)
         for plan in ([1, 1, 1, 2], [1, 1, 1, 1], [0, 0, 0, 0], [0, 1, 2, 3]):
             room = page.evaluate("plan => journeysim.room(plan)", plan)
             lost = {each["number"] for each in room if each["gaveUp"]}
             others = {each["number"] for each in room} - lost
             told = {number + side for number in lost for side in (-1, 1)} & others
             assert len(told) >= 0.7 * min(len(lost), len(others)), (people, plan)
-    page.evaluate("journeysim.state.room.people = 21")
+    page.evaluate("journeysim.state.lunch.people = 21")
     press(page, "1", "PageDown", *"2223")
     go_to(page, "tell")
     press(page, "PageDown")
@@ -124,7 +124,7 @@ def test_note_appears_if_one_plan_is_best_on_both_days(shipped: str, opened: Ope
     assert page.inner_text("#message").startswith("Most customers come before 13:00")
     # If both days have the same customers, they have the same best plan.
     page.evaluate("() => { const { days } = journeysim.lessons()[0].game; days[1] = days[0]; }")
-    page.evaluate("journeysim.open('who-eats-at-noon')")
+    page.evaluate("journeysim.newGame()")
     press(page, "PageDown")
     assert page.inner_text("#message") == "With 21 people, one plan is best on both days."
 
@@ -163,7 +163,7 @@ def test_no_texts_overlap_on_any_screen(shipped: str, opened: Open, width: int, 
     page = opened(shipped, width, height, reduced_motion="reduce")
     record_drawn_texts(page)
     for tables in (1, 3, 6):
-        page.evaluate("journeysim.open('who-eats-at-noon')")
+        page.evaluate("journeysim.newGame()")
         press(page, str(tables))
         checked = []
         while "monday" not in checked:
@@ -183,7 +183,7 @@ def test_buttons_are_large_enough_for_a_finger(shipped: str, opened: Open, width
     page = opened(shipped, width, height, has_touch=True, is_mobile=True)
     page.locator("#more").click()
     boxes = [each.bounding_box() for each in page.locator("button:visible, input:visible").all()]
-    assert page.locator("#menu button").count() == 1  # a game alone has no closing screens
+    assert page.locator("#menu li").count() == 1  # a game alone has no closing screens
     assert len(boxes) >= 6
     assert min(min(box["width"], box["height"]) for box in boxes) >= 44
 

@@ -133,6 +133,11 @@ function openMenu() {
     addItem(translate(closing[step]), state.step === step, () => openLesson(last.key, step));
   const keys = createElement("p", "keys", translate(KEY_HELP).replaceAll(" · ", "\n"));
   $("#menu").replaceChildren(createElement("h2", "", translate("Lessons")), list, keys);
+  if (lesson.game) {
+    const newGame = createElement("button", "new-game", translate("New game…"));
+    newGame.onclick = () => confirmNewGame();
+    $("#menu").prepend(newGame);
+  }
   // Only journeysim's own server has the what-if page.
   if (["127.0.0.1", "localhost"].includes(location.hostname) && location.pathname === "/") {
     const link = createElement("a", "", translate("What if…? Try it with sliders"));

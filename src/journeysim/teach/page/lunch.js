@@ -1,6 +1,5 @@
 // The game "Who eats at noon?". Each table of participants plans the lunch breaks, and the whole audience plays the
-// customers. Every possible plan has been simulated in advance. The plans are stored in `state.lunch` and survive a
-// reload.
+// customers. Every possible plan has been simulated in advance. lunch_state.js keeps the plans.
 
 const LUNCH_HOURS = [11, 12, 13, 14];
 const NOON = 1; // index in LUNCH_HOURS; the default for staff with no chosen hour
@@ -11,17 +10,11 @@ const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 let draggedRow = null; // [table, row] of the bowl being dragged
 let playback; // the plans being played back, set by preparePlayback
 
-const isSingleTable = () => state.room.tables === 1;
+const isSingleTable = () => state.lunch.tables === 1;
 const hasTwoDays = () => lesson.game.days.length > 1;
 // Return the day (0 or 1) of each turn. A single table plans the first day twice.
 const listTurnDays = () => [0, ...(isSingleTable() ? [0] : []), ...(hasTwoDays() ? [1] : [])];
-const makeEmptyPlans = () => Array.from({ length: state.room.tables }, () => Array(lesson.game.eaters).fill(null));
-// Return the state of a new round. `plans` is indexed by turn and table, `at` is the [table, row] being asked, and
-// `decided` lists the rows already asked.
-const makeRound = () => {
-  const plans = listTurnDays().map(makeEmptyPlans);
-  return { plans, at: [0, 0], decided: [], isTold: false, isWarned: !getGameWarning() };
-};
+const makeEmptyPlans = () => Array.from({ length: state.lunch.tables }, () => Array(lesson.game.eaters).fill(null));
 const countAtLunch = (plan, hour) => plan.filter((each) => each === hour).length;
 // The simulation depends only on how many staff eat at each hour, not on which of them do.
 const getPlanKey = (plan) => LUNCH_HOURS.map((_, hour) => countAtLunch(plan, hour)).join("");
@@ -42,6 +35,8 @@ function getGameWarning() {
   return translate("No other day needs a different plan here, so we play just one.");
 }
 
+const isWarningDue = () => !state.lunch.isWarned && getGameWarning();
+
 // Return the keys of the plans that lose the fewest of this audience on a day.
 function findWinningPlans(day) {
   const scores = lesson.game.plans.map((key) => getRoomCustomers(parsePlan(key), day).filter(({ gaveUp }) => gaveUp));
@@ -53,13 +48,14 @@ function findWinningPlans(day) {
 function describeSharedWinner() {
   const [first, second] = hasTwoDays() ? [0, 1].map(findWinningPlans) : [[], []];
   if (!first.some((key) => second.includes(key))) return "";
-  return formatMessage("With {n} people, one plan is best on both days.", { n: state.room.people });
+  return formatMessage("With {n} people, one plan is best on both days.", { n: state.lunch.people });
 }
 
 // Each round uses a different simulated day for each demand profile, with all plans on that day.
-const getRoundIndex = ({ packs }) => state.round % packs.length;
-const loadLunchDays = ({ game: { days: gameDays, plans } }) => {
-  const loadPlanDays = (kind) => plans.map((_, place) => loadDay([kind.packs[getRoundIndex(kind)], place]));
+const getRoundIndex = ({ packs }, round = state.lunch.round) => round % packs.length;
+const loadLunchDays = ({ game: { id, days: gameDays, plans } }) => {
+  const round = state.games[id]?.round ?? 0;
+  const loadPlanDays = (kind) => plans.map((_, place) => loadDay([kind.packs[getRoundIndex(kind, round)], place]));
   return Promise.all(gameDays.map((kind) => Promise.all(loadPlanDays(kind))));
 };
 
@@ -76,7 +72,7 @@ function getRoomCustomers(plan, day) {
   const { days: gameDays, group, plans } = lesson.game;
   const lines = new Set(map.groups[group].serves);
   const { visits } = days[day][plans.indexOf(getPlanKey(plan))];
-  const people = gameDays[day].crowds[getRoundIndex(gameDays[day])].slice(0, state.room.people);
+  const people = gameDays[day].crowds[getRoundIndex(gameDays[day])].slice(0, state.lunch.people);
   const numbers = spreadNumbers(people.length);
   return people
     .toSorted(([one], [other]) => one - other)
@@ -209,7 +205,7 @@ function refreshScreen() {
 function stepRow(by) {
   const [table, row] = state.lunch.at ?? [0, 0];
   const { eaters } = lesson.game;
-  const place = (table * eaters + row + by + eaters * state.room.tables) % (eaters * state.room.tables);
+  const place = (table * eaters + row + by + eaters * state.lunch.tables) % (eaters * state.lunch.tables);
   state.lunch.at = [Math.floor(place / eaters), place % eaters];
   refreshScreen();
 }
@@ -224,7 +220,7 @@ const LUNCH_KEYS = {
   },
   // Replay the same plans on another day.
   r: () => {
-    state.round++;
+    state.lunch.round++;
     const playbackSteps = ["stand", "compare", "outcome"].filter((step) => listSteps(lesson).includes(step));
     const step = playbackSteps.includes(state.step) ? state.step : playbackSteps.at(-1);
     openLesson(lesson.key, step, state.language, false).then(() => enterStep(step));
@@ -241,7 +237,7 @@ const PLANNING_SCREEN = {
   guess: (number) => number <= LUNCH_HOURS.length && chooseHour(state.lunch.at ?? [0, 0], number - 1),
   // Go to the next undecided row, and then to the next screen.
   next: () => {
-    if (!state.lunch.isWarned) return refreshScreen();
+    if (isWarningDue()) return refreshScreen();
     if (!state.lunch.at) return false;
     confirmRow(state.lunch.at);
     return state.lunch.at !== null && refreshScreen();
@@ -300,12 +296,6 @@ const PICK_TABLE_SCREEN = {
   keys: LUNCH_KEYS,
 };
 
-function setRoom(changes) {
-  Object.assign(state.room, changes);
-  state.lunch = makeRound();
-  enterStep("room", false);
-}
-
 const LUNCH_SCREENS = {
   room: {
     isWide: true,
@@ -313,31 +303,31 @@ const LUNCH_SCREENS = {
     footnote: () => translate("tables: 1–6 · people: ↑ ↓"),
     draw: () => drawTables(panels[0]),
     asks: "room",
-    guess: (number) => number <= MAX_TABLES && setRoom({ tables: number }),
+    guess: (number) => number <= MAX_TABLES && setTables(number),
     sliders: () => [
       {
         label: translate("tables"),
         values: makeRangeLabels(1, MAX_TABLES),
-        at: state.room.tables - 1,
-        onMove: (at) => setRoom({ tables: at + 1 }),
+        at: state.lunch.tables - 1,
+        onMove: (at) => setTables(at + 1),
       },
       {
         label: translate("people in the room"),
         values: makeRangeLabels(MIN_PEOPLE, MAX_PEOPLE),
-        at: state.room.people - MIN_PEOPLE,
-        onMove: (at) => setRoom({ people: at + MIN_PEOPLE }),
+        at: state.lunch.people - MIN_PEOPLE,
+        onMove: (at) => setPeople(at + MIN_PEOPLE),
       },
     ],
     keys: {
-      ArrowUp: () => setRoom({ people: Math.min(MAX_PEOPLE, state.room.people + 1) }),
-      ArrowDown: () => setRoom({ people: Math.max(MIN_PEOPLE, state.room.people - 1) }),
+      ArrowUp: () => setPeople(Math.min(MAX_PEOPLE, state.lunch.people + 1)),
+      ArrowDown: () => setPeople(Math.max(MIN_PEOPLE, state.lunch.people - 1)),
     },
   },
   plan: {
     ...PLANNING_SCREEN,
     headline: () => {
       const { eaters: n, group } = lesson.game;
-      if (!state.lunch.isWarned) return getGameWarning();
+      if (isWarningDue()) return getGameWarning();
       if (!hasTwoDays())
         return formatMessage("{n} {who}: when does each one eat?", { n, who: formatName(map.groups[group].name) });
       return translate("Most customers come before 13:00. Who eats when?");
@@ -420,7 +410,7 @@ const LUNCH_SCREENS = {
       const { done, isServerStopped } = lesson.game;
       const maximum = Math.max(...getYearPlans().map(getYearLoss));
       if (!Number.isNaN(maximum)) {
-        state.won[lesson.key] = -maximum;
+        state.lunch.won = -maximum;
         return describeYear();
       }
       if (isServerStopped) return translate("The program has stopped, so the year cannot be simulated.");

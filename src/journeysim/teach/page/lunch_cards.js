@@ -24,7 +24,7 @@ function buildCard(table, lost, numbers) {
   const card = createElement("article");
   const addLine = (kind, text) => card.append(createElement(kind, "", text));
   addLine("h2", `${lesson.lesson} · ${formatTableName(table)}`);
-  const formatCount = ({ length }) => formatMessage("{n} of {all} gave up", { n: length, all: state.room.people });
+  const formatCount = ({ length }) => formatMessage("{n} of {all} gave up", { n: length, all: state.lunch.people });
   addLine("p", results.map((result) => `${result.name}: ${formatCount(result.lost)}`).join(" · "));
   addLine("h3", translate("The lunch plan we will try from Monday"));
   const hours = createElement("div");
@@ -44,7 +44,7 @@ function buildCard(table, lost, numbers) {
 }
 
 function printCards() {
-  const customers = Array.from({ length: state.room.tables }, (_, table) => findCardCustomer(table));
+  const customers = Array.from({ length: state.lunch.tables }, (_, table) => findCardCustomer(table));
   const numbers = [...new Set(customers.flatMap((customer) => customer?.number ?? []))];
   $("#cards").replaceChildren(...customers.map((customer, table) => buildCard(table, customer, numbers)));
   document.documentElement.classList.add("with-cards");

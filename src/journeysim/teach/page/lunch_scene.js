@@ -81,7 +81,7 @@ const getTableGrid = (panel, count, table) =>
 
 // Return the [table, row] at a point, or null if the point is outside all plans.
 function findRowAt(panel, x, y) {
-  const count = state.room.tables;
+  const count = state.lunch.tables;
   const containsPoint = (box) => x >= box.x && x < box.x + box.width && y >= box.y && y < box.y + box.height;
   const table = layOutPlanBoxes(panel, count).findIndex(containsPoint);
   if (table < 0) return null;
@@ -92,7 +92,7 @@ function findRowAt(panel, x, y) {
 
 // Return the index of the hour closest to `x` in a table's plan.
 function findHourAt(panel, table, x) {
-  const { left, w } = getTableGrid(panel, state.room.tables, table);
+  const { left, w } = getTableGrid(panel, state.lunch.tables, table);
   return Math.max(0, Math.min(LUNCH_HOURS.length - 1, Math.floor((x - left) / w)));
 }
 
@@ -122,7 +122,7 @@ function drawPlanning(panel, plans, day, asked) {
 
 // Draw each table with its share of the participants.
 function drawTables({ ctx, width, height }) {
-  const { tables, people } = state.room;
+  const { tables, people } = state.lunch;
   const font = getMinFontSize();
   ctx.clearRect(0, 0, width, height);
   layOutBoxes({ width, height }, tables).forEach((box, table) => {
@@ -235,7 +235,7 @@ function drawMovingCustomers(ctx, side, spots, elapsed, door) {
 function drawScores({ ctx, width, height }) {
   const font = getMinFontSize();
   const countLost = (_, table) => getTableResults(table).map(({ lost }) => lost.length);
-  const results = Array.from({ length: state.room.tables }, countLost);
+  const results = Array.from({ length: state.lunch.tables }, countLost);
   const fewest = Math.min(...results.map(sum));
   const maxLost = Math.max(1, ...results.map(sum));
   const formatParts = (counts) => (counts.length > 1 ? ` = ${counts.join(" + ")}` : "");

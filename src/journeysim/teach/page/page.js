@@ -7,10 +7,8 @@ const touchScreenQuery = matchMedia("(pointer: coarse)"); // a phone or tablet w
 //   shown   lessons whose answer has been revealed
 //   known   the latest time of day that the time bar can seek to
 //   row     number of lessons shown on the summary screen
-//   won     yearly change in customers by game key (negative for a loss)
-//   round   number of the current round of the lunch game
-//   room    number of tables and participants
-//   lunch   the participants' lunch plans
+//   games   the lunch games by id; see `resumeGame`
+//   lunch   the one of them that was opened last
 const state = {
   lesson: pageData.lessons[0].key,
   language: pageData.lessons[0].language,
@@ -22,11 +20,9 @@ const state = {
   month: 0,
   seen: 0,
   row: 1,
-  won: {},
   call: 1,
   isJudged: true,
-  round: -1,
-  room: { tables: 3, people: 21 },
+  games: {},
   lunch: null,
 };
 let lesson, map, days, cause, getSpeed;
@@ -101,27 +97,28 @@ const buildCause = (lessonData, days) =>
     lessonData.sides.map(({ helps }) => helps),
   );
 
+// Open a lesson at a given screen. A game always opens at the screen where it was left.
 async function openLesson(key, step = "ask", language = state.language, isNew = true) {
   const target = (requestedLesson = listLessons(language).find((each) => each.key === key) ?? pageData.lessons[0]);
-  if (isNew) state.round++;
   const loaded = await (target.game ? loadLunchDays(target) : loadLessonDays(target));
   if (requestedLesson !== target) return;
   [lesson, map, days] = [target, target.map, loaded];
   setWording(lesson.language, { ...(!map?.is_bank && GENERAL_WORDING), ...(map?.is_phone && PHONE_WORDING) });
   Object.assign(state, { lesson: lesson.key, language: lesson.language });
-  if (isNew) Object.assign(state, { lunch: null });
-  if (lesson.game) state.lunch ??= makeRound();
+  if (lesson.game) resumeGame();
   if (lesson.show) {
     getSpeed = makeSpeedFunction(lesson, days);
     cause = buildCause(lesson, days);
   }
   document.title = lesson.lesson;
   renderControls();
-  enterStep(listSteps(lesson).includes(step) ? step : listSteps(lesson)[0], isNew);
+  const wanted = lesson.game ? state.lunch.step : step;
+  enterStep(listSteps(lesson).includes(wanted) ? wanted : listSteps(lesson)[0], isNew);
 }
 
 function enterStep(step, isNew = true) {
   state.step = step;
+  if (lesson.game) state.lunch.step = step;
   if (step === "reveal" && !state.shown.includes(lesson.key)) state.shown.push(lesson.key);
   // The year and quiz screens have the same layout in all kinds of lesson.
   Object.assign(document.body.dataset, {
@@ -308,6 +305,7 @@ async function fetchRemainingLessons() {
   if (!response) return; // the server has been stopped
   const page = new DOMParser().parseFromString(await response.text(), "text/html");
   Object.assign(pageData, JSON.parse(page.querySelector("#document").textContent));
+  await window.journeysim.ready; // after a reload, the server can be faster than the first lesson
   const { game } = lesson;
   lesson = listLessons(lesson.language).find(({ key }) => key === lesson.key);
   lesson.game = game;
@@ -317,6 +315,7 @@ async function fetchRemainingLessons() {
 window.journeysim = {
   state,
   open: openLesson,
+  newGame: startNewGame,
   cause: () => scenes[0].cause,
   player: () => journeyPlayer,
   town: () => townPlayer,

@@ -148,8 +148,8 @@ function drawChurnReason(panels, counts, isRevealed) {
 function listSummaryRows() {
   return listLessons(state.language).flatMap((lessonData) => {
     const isShown = state.shown.includes(lessonData.key) && lessonData.year && !lessonData.year.leavers.length;
-    if (!isShown && !(lessonData.key in state.won)) return [];
-    return [{ of: lessonData, won: isShown ? lessonData.year.gain : state.won[lessonData.key] }];
+    const won = isShown ? lessonData.year.gain : state.games[lessonData.game?.id]?.won;
+    return won === undefined ? [] : [{ of: lessonData, won }];
   });
 }
 
