@@ -13,7 +13,7 @@ from journeysim.teach.generated_lessons import build_game_lesson
 
 
 def count_customers(scenario):
-    return scenario.resolved["market"]["customers"]
+    return scenario.settings["market"]["customers"]
 
 
 @pytest.mark.slow

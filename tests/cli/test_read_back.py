@@ -3,7 +3,6 @@
 import json
 
 import pytest
-from tests.conftest import ROOT
 from tests.support.commands import journeysim
 
 DESK = {"served_by": "clerks", "service_time": "6 min"}
@@ -107,7 +106,7 @@ def test_long_form_is_said_to_count_as_waiting(check, minutes, waiting, expected
         assert "counts as waiting" not in text
 
 
-FORMER = {"behaviour": str(ROOT / "tests/kept/3/whole-behaviour-1.2.yaml")}
+FORMER = {"set": {"behaviour.waiting.app_as_queue": 1, "behaviour.effort.time": 0}}
 
 
 @pytest.mark.parametrize(
@@ -116,11 +115,6 @@ FORMER = {"behaviour": str(ROOT / "tests/kept/3/whole-behaviour-1.2.yaml")}
         ("app", None, "form: beyond 5 min a visit, every 10 min in the app feels like a day of waiting"),
         ("Web", None, "form: scored as an app form: beyond 5 min a visit, every 10 min in the app"),
         ("app", FORMER, "form: 50% of the time beyond 5 min a visit at forms and machines counts as waiting"),
-        (
-            "web",
-            FORMER,
-            "form: not scored as an app (because the behaviour has encounters.app_channels: app)",
-        ),
     ],
 )
 def test_time_in_an_app_is_read_back(check, channel, scenario, expected):

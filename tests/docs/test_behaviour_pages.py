@@ -10,7 +10,6 @@ import pytest
 from tests.conftest import ROOT
 from tools.reference import render_behaviour_reference
 
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.market.parameters.presets import PRESETS, list_parameters, load_preset
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
@@ -23,9 +22,9 @@ def test_reference_lists_every_parameter_once() -> None:
     text = render_behaviour_reference()
     parameters = list_parameters(load_preset("evidence").behaviour, with_unset=True)
     listed = re.findall(r"^- [*]*`([\w.]+): ", text, re.MULTILINE)
-    assert listed == [to_current_path(one.path, "Behaviour") for one in parameters]
+    assert listed == [one.path for one in parameters]
     bold = re.findall(r"^- \*\*`([\w.]+): ", text, re.MULTILINE)
-    assert bold == [to_current_path(path, "Behaviour") for path in DIFFERENT]
+    assert bold == list(DIFFERENT)
 
 
 def test_reference_shows_every_sampled_range() -> None:
@@ -33,11 +32,7 @@ def test_reference_shows_every_sampled_range() -> None:
     for name in PRESETS:
         for group in load_preset(name).behaviour.parameter_sampling.values():
             for path, ends in group.items():
-                (line,) = (
-                    line
-                    for line in lines
-                    if re.match(rf"- \**`{to_current_path(path, 'Behaviour')}[:`]", line)
-                )
+                (line,) = (line for line in lines if re.match(rf"- \**`{path}[:`]", line))
                 assert f"{min(ends):g}–{max(ends):g}" in line
 
 
@@ -86,4 +81,4 @@ def test_keys_to_change_first_exist() -> None:
     keys = re.findall(r"`(\w+\.[\w.]+)`", guide.split("\n## ")[1])
     known = list_parameters(load_preset("evidence").behaviour, with_unset=True)
     assert keys
-    assert set(keys) <= {to_current_path(one.path, "Behaviour") for one in known}
+    assert set(keys) <= {one.path for one in known}

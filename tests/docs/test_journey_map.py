@@ -17,7 +17,6 @@ from journeysim.journey.load import parse_journey
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.json_schema import build_journey_schema
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.teach.lesson import build_lesson_schema
 
@@ -54,7 +53,7 @@ def test_generated_reference_is_up_to_date(page: str) -> None:
 def test_reference_lists_every_key_once_per_kind() -> None:
     text = render_schema_reference(build_journey_schema())
     for name in Journey.model_fields:
-        assert f"`{to_current_path(Journey.model_fields[name].alias or name)}" in text
+        assert f"`{Journey.model_fields[name].alias or name}" in text
     sections = re.findall(r"^## (.+)$", text, re.MULTILINE)
     assert len(sections) == len(set(sections))
     links = set(re.findall(r"\]\(#(.+?)\)", text))

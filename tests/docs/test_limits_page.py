@@ -14,7 +14,6 @@ from tests.conftest import ROOT
 from journeysim.errors import InputError
 from journeysim.journey.schema.bounds import get_annotated_type, iter_bounds, with_tightest_bound
 from journeysim.journey.schema.hints.problems import describe_requirement
-from journeysim.journey.yaml.key_names import find_class_section, look_up_key
 from journeysim.scenario.loading.scenario_loader import load_scenario
 
 MB, DAY_MIN = 1_000_000, 1440
@@ -83,7 +82,7 @@ def keys_of_all_files(base=BaseModel):
         if model.__module__.startswith("journeysim."):
             model.model_rebuild()
             for name, field in model.model_fields.items():
-                key = look_up_key(find_class_section(model), field.alias or name).current
+                key = field.alias or name
                 yield key, get_annotated_type(field)
             yield from keys_of_all_files(model)
 

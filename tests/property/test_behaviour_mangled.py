@@ -97,7 +97,7 @@ def test_any_behaviour_section_is_accepted_or_rejected(changes: Any, odd: Any, f
         assert_well_formed_error(error)
         return
     assert_valid_behaviour(found.options[0].behaviour)
-    again = parse_scenario(to_yaml(dict(found.resolved)), "r.yaml", ROOT / "journeys")
+    again = parse_scenario(to_yaml(dict(found.settings)), "r.yaml", ROOT / "journeys")
     assert again.options[0].behaviour == found.options[0].behaviour
 
 

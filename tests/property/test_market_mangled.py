@@ -82,8 +82,8 @@ def test_mangled_market_is_accepted_or_rejected(data: st.DataObject) -> None:
     except InputError as error:
         assert_well_formed_error(error)
         return
-    again = parse_scenario(to_yaml(dict(found.resolved)), "r.yaml")
-    assert again.resolved == found.resolved
+    again = parse_scenario(to_yaml(dict(found.settings)), "r.yaml")
+    assert again.settings == found.settings
 
 
 PATHS = st.one_of(

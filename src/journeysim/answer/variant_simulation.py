@@ -11,7 +11,7 @@ from pathlib import Path
 from journeysim.answer.run_result import Run, read_run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.journey.yaml.key_names import to_former_data
+from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.running.execution import Execution, choose_engine
 from journeysim.running.parallel.processes import TimeLimit
 from journeysim.running.progress import Progress
@@ -57,7 +57,7 @@ def simulate_variants(
                     rules=rules[variant.name],
                     limit=share,
                 )
-        changes = {each.name: to_former_data(each.written, "VariantFile") for each in scenario.variants}
+        changes = {each.name: each.written for each in scenario.variants}
         return VariantComparison(scenario.name, scenario.description, runs, changes, out, scenario)
 
     if execution.out is None:
@@ -89,5 +89,8 @@ def open_variants(
         name: read_run(path, rules[name] if (path / CUSTOM_RULES_FILE).is_file() else None)
         for name, path in list_variant_folders(folder, index).items()
     }
-    changes = {name: variant.written for name, variant in index.variants.items()}
+    changes = {
+        name: adopt_names(Document(variant.written, ""), [], "VariantFile").data
+        for name, variant in index.variants.items()
+    }
     return VariantComparison(index.scenario, index.description, runs, changes, folder)

@@ -10,7 +10,7 @@ import numpy as np
 
 from journeysim.journey.checks.outcomes import flag_valued_needs
 from journeysim.journey.expected.routes import compute_case_steps
-from journeysim.journey.schema.channel_kinds import AppChannels, is_self_service_channel
+from journeysim.journey.schema.channel_kinds import is_self_service_channel
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
 from journeysim.market.customers.satisfaction import TYPICAL_CASES
@@ -27,26 +27,26 @@ _MIN_STAFFED_STEPS = 0.5
 """Assumption: a need is self-service if staff handle fewer steps than this in an average case."""
 
 
-def classify_needs(journey: Journey, baseline: Journey, app_channels: AppChannels) -> IntArray:
+def classify_needs(journey: Journey, baseline: Journey) -> IntArray:
     """Return the kind of each need of a map, shape (needs, segments).
 
     The baseline decides for the needs that it has, because served cases are compared with its own.
     """
-    kinds = _classify_own_needs(journey, app_channels) | _classify_own_needs(baseline, app_channels)
+    kinds = _classify_own_needs(journey) | _classify_own_needs(baseline)
     return np.array([kinds[need] for need in journey.needs])
 
 
 @cache_by_identity(maxsize=64)
-def _classify_own_needs(journey: Journey, app_channels: AppChannels) -> dict[str, IntArray]:
-    is_staffed = [_is_staffed(point, journey, app_channels) for point in journey.touchpoints.values()]
+def _classify_own_needs(journey: Journey) -> dict[str, IntArray]:
+    is_staffed = [_is_staffed(point, journey) for point in journey.touchpoints.values()]
     steps = compute_case_steps(journey)[is_staffed].sum(axis=0).reshape(-1, len(journey.needs))
     kinds = np.where(steps.T < _MIN_STAFFED_STEPS, SELF_SERVICE, STAFFED)
     kinds[flag_valued_needs(journey)] = VALUED
     return dict(zip(journey.needs, kinds, strict=True))
 
 
-def _is_staffed(point: Touchpoint, journey: Journey, app_channels: AppChannels) -> bool:
-    if point.queue is None or is_self_service_channel(point.channel, app_channels):
+def _is_staffed(point: Touchpoint, journey: Journey) -> bool:
+    if point.queue is None or is_self_service_channel(point.channel):
         return False
     return any(journey.staff[group].kind != "machine" for group in journey.groups_serving([point.queue]))
 

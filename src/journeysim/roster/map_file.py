@@ -34,8 +34,8 @@ from journeysim.journey.yaml.inner_map import (
     has_inner_map,
     replace_map,
 )
-from journeysim.journey.yaml.reader import parse_document, read_document
-from journeysim.journey.yaml.spelling import choose_like, respell_text
+from journeysim.journey.yaml.reader import parse_document
+from journeysim.journey.yaml.spelling import respell_text
 from journeysim.scenario.loading.scenario_loader import scenario_from_document
 from journeysim.scenario.options.building import build_baseline_map
 from journeysim.utils.files import to_yaml, write_atomically
@@ -111,8 +111,8 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     is left unchanged and the whole map is written, without comments, to a new file in the same folder.
     """
     check_edit(path)
-    raw = re.sub(r"\r(?!\n)", "\n", path.read_bytes().decode("utf-8-sig"))
-    document = read_document(path)
+    raw = respell_text(re.sub(r"\r(?!\n)", "\n", path.read_bytes().decode("utf-8-sig")))
+    document = parse_document(raw, str(path), path.resolve().parent)
     in_scenario = has_inner_map(document.data)
     map_text = extract_map(raw)
     journey = parse_journey(map_text, str(path), path.parent)
@@ -142,13 +142,7 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
         write_atomically(path, text.encode())
         return path, True
     new_path = path.with_name(f"{path.stem}-shifts.yaml")
-    write_atomically(
-        new_path,
-        respell_text(
-            to_yaml(to_short_map(replace(patched, data=wanted)).data),
-            choose_like(document.part(("journey",) if in_scenario else ())),
-        ).encode(),
-    )
+    write_atomically(new_path, to_yaml(to_short_map(replace(patched, data=wanted)).data).encode())
     return new_path, False
 
 

@@ -37,7 +37,6 @@ from journeysim.journey.checks.duties import (
 )
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
-from journeysim.journey.yaml.key_names import to_former_data
 from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
 from journeysim.roster.findings import list_near_misses
@@ -611,7 +610,7 @@ class Staffing(PlottedResult, HintsAtNames):
                 for kind, target, today, with_shifts in self.results()
             ],
             **({"week": {"works": assignments, "lacks": shortfalls}} if assignments else {}),
-            "set": to_former_data(self.patches, ".Change"),
+            "set": dict(self.patches),
         }
 
     def _describe(self) -> str:

@@ -233,7 +233,7 @@ def describe_overreach(option: str, written: Patch, found: Overreach) -> Unasked
         problem = lazy_format("option {} also {}", option, effect)
     path = "" if place.file == written.path else written.spell()  # an argument is its own place
     warning = Problem(place.file, place.line, place.column, path, problem, hint=hint)
-    return UnaskedChange(option, written.spell(), effect, hint, changes, tuple(removals), warning)
+    return UnaskedChange(option, written.path, effect, hint, changes, tuple(removals), warning)
 
 
 def join_effects(effects: Iterable[str]) -> str:

@@ -11,7 +11,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.journey.yaml.document import get_entries, get_nested, overlaps_any
-from journeysim.journey.yaml.key_names import to_current_path
+from journeysim.migration.keys import to_current_path
 from journeysim.scenario.effects.values_in_effect import get_branch_maps
 from journeysim.scenario.scenario import Option
 from journeysim.search.parameters import ParameterLocation, find_rule

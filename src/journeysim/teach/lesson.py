@@ -60,17 +60,13 @@ class SideFile(StrictModel):
     name: Annotated[str, Strict(), Field(max_length=40)] = Field(
         "", description="Title shown above the branch.", examples=["3 tellers"]
     )
-    set: Annotated[Patches, Key(holds=".Change")] = Field(
+    set: Patches = Field(
         {},
         description="Values to replace in the map, by path.",
         examples=[{"staff.tellers.absent": {"every day": 1}}],
     )
-    add: Annotated[Patches, Key(holds=".Change")] = Field(
-        {}, description="Amounts to add, by path.", examples=[{"staff.tellers.count": 1}]
-    )
-    remove: Annotated[tuple[PatchPath, ...], Key(holds=".Change")] = Field(
-        (), description="Keys to delete.", examples=[["staff.greeters"]]
-    )
+    add: Patches = Field({}, description="Amounts to add, by path.", examples=[{"staff.tellers.count": 1}])
+    remove: tuple[PatchPath, ...] = Field((), description="Keys to delete.", examples=[["staff.greeters"]])
 
 
 class ChangedFile(SideFile):
@@ -172,11 +168,11 @@ class LessonFile(StrictModel):
         examples=["one-teller-ill.yaml"],
     )
     language: Language = Field("en", description="Language of the texts and page.", examples=["zh"])
-    journey: Annotated[MapOrFile, Key("document", holds="Journey")] = Field(
+    journey: Annotated[MapOrFile, Key("document")] = Field(
         description="The journey map, as a file name or inline.",
         examples=["../journeys/city-branch.yaml"],
     )
-    behaviour: Annotated[Text | None, Key("document", holds="Behaviour")] = Field(
+    behaviour: Annotated[Text | None, Key("document")] = Field(
         None,
         description="A behaviour preset or file.",
         examples=["evidence"],
@@ -211,7 +207,7 @@ class LessonFile(StrictModel):
         description='A market, which adds the screen "A year later".',
         examples=[{"customers": 12000, "months": 12}],
     )
-    parameter_sampling: Annotated[SamplingMethod, Key("year_only", former="worlds")] = Field(
+    parameter_sampling: Annotated[SamplingMethod, Key("year_only")] = Field(
         "spread",
         description="As in a scenario. With `central` or `none`, the page calls the assumptions exact.",
         examples=["none"],

@@ -24,6 +24,7 @@ from journeysim.journey.yaml.document import Document, FilePosition, Loc, NodePo
 from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import LANGUAGES, Language, MapLanguage, gettext_noop, lazy_format
 from journeysim.market.retention.churn import BASE_REASONS
+from journeysim.migration.key_notes import note_former_keys
 from journeysim.scenario.loading.scenario_loader import scenario_from_document
 from journeysim.scenario.options.building import resolve_extends
 from journeysim.scenario.scenario import Option, Scenario
@@ -72,6 +73,12 @@ class Lesson:
     def is_generated(self) -> bool:
         """Whether the lesson was generated from a scenario, rather than written by somebody."""
         return not self.document.data
+
+    @property
+    def notes(self) -> list[Problem]:
+        """The notes about former keys in the files of the lesson, its map and its behaviour."""
+        documents = self.document, self.today.journey.document, self.day.behaviour.base
+        return list(note_former_keys(key for document in documents for key in document.former_keys))
 
     @property
     def today(self) -> Option:

@@ -43,7 +43,7 @@ def load_lessons(
     start_progress : called before each simulation task starts, which happens when lessons are generated.
     settings : changes as ``PATH=VALUE``. They apply to every option of a scenario. For a map, they are the
         subject of the only lesson.
-    report : called with a note about each part of a scenario that the lessons leave out or assume.
+    report : called with each note, such as one about a part of a scenario that the lessons leave out.
 
     Raises
     ------
@@ -68,6 +68,8 @@ def load_lessons(
         if lesson.name in [known.name for known in lessons]:
             break
         lessons.append(lesson)
+    for note in dict.fromkeys(note for lesson in lessons for note in lesson.notes):
+        report(note.in_language(lessons[0].file.language))
     return lessons
 
 

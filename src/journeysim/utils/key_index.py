@@ -1,8 +1,7 @@
 """The keys of all file formats, for code that lies below the packages that declare them.
 
-The YAML reader translates the former names of a scenario's keys, and any object can explain that a guessed
-attribute is really a key. Neither may import the formats, so ``make schemas`` derives ``key_index.json`` from
-their models.
+Any object can explain that a guessed attribute is really a key. It may not import the formats, so
+``make schemas`` derives ``key_index.json`` from their models.
 """
 
 from __future__ import annotations
@@ -12,20 +11,12 @@ from importlib import resources
 from typing import TypedDict
 
 
-class Section(TypedDict):
-    """What a mapping of a format has renamed; see `journeysim.journey.yaml.key_names`."""
-
-    former: dict[str, str]  # the former name of each renamed key
-    below: dict[str, str]  # the sections under its keys, as far as they lead to a renamed key
-
-
 class KeyIndex(TypedDict):
     """The contents of ``key_index.json``."""
 
-    sections: dict[str, Section]
-    scenario: list[str]  # the current and former names of a scenario's own keys
-    option: list[str]  # and those of an option's
-    paths: dict[str, str]  # what ``set`` takes, shortest first, each with any former spelling
+    scenario: list[str]  # a scenario's own keys
+    option: list[str]  # and an option's
+    paths: list[str]  # what ``set`` takes, shortest first
 
 
 KEY_INDEX: KeyIndex = json.loads(resources.files(__package__).joinpath("key_index.json").read_bytes())
@@ -45,9 +36,5 @@ def locate_key(name: str, argument: str = "set") -> str:
 
 
 def _find_paths(key: str) -> list[str]:
-    """Return the paths that end in a key, under either of its names."""
-    ending = f".{key}"
-    paths = KEY_INDEX["paths"].items()
-    return [
-        path for path, former in paths if f".{path}".endswith(ending) or (former or path).endswith(ending)
-    ]
+    """Return the paths that end in a key."""
+    return [path for path in KEY_INDEX["paths"] if f".{path}".endswith(f".{key}")]

@@ -198,11 +198,6 @@ def test_a_table_by_outcome_names_the_losses_without_a_score():
         ({}, {"touchpoints.collect.service_time": "9 min"}, ["service_time_not_felt"]),
         ({}, {"staff.clerks.time_factor": 0.5}, ["service_time_not_felt"]),
         ({"touchpoints.collect.channel": "web"}, {"touchpoints.collect.service_time": "9 min"}, []),
-        (
-            {"touchpoints.collect.channel": "web", "behaviour.encounters.app_channels": "app"},
-            {"touchpoints.collect.service_time": "9 min"},
-            ["service_time_not_felt"],
-        ),
     ],
 )
 def test_the_answer_says_which_changes_of_time_are_not_felt(shared, changes, kinds):

@@ -147,7 +147,7 @@ def test_training_and_assumptions_are_not_classified_as_published(preset: str) -
 )
 def test_behaviour_is_named_for_saved_scenarios(behaviour, beginning):
     scenario = make_scenario(behaviour=behaviour)
-    kept = parse_scenario(to_yaml(scenario.resolved), "scenario.yaml")
+    kept = parse_scenario(to_yaml(scenario.settings), "scenario.yaml")
     for either in (scenario, kept):
         assert describe_behaviour(either).startswith(beginning)
         assert "as illustrative until you have calibrated the behaviour" in describe_behaviour(either)

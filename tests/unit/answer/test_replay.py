@@ -87,7 +87,7 @@ def test_the_adjusted_copy_of_a_run_is_reproduced_too():
     scenario = journeysim.load_scenario(EARLIER / "scenario.yaml")
     question = {"scenario": "Hours", "market": {"customers": 300, "months": 1}}
     question |= {
-        "journey": scenario.resolved["journey"],
+        "journey": scenario.settings["journey"],
         "options": {k: {"set": v} for k, v in options.items()},
     }
     run = journeysim.run(question, replications=1, jobs=1, steps=False)

@@ -215,7 +215,7 @@ def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory
     elsewhere = tmp_path_factory.mktemp("elsewhere") / "moved"
     shutil.copytree(original.folder, elsewhere)
     again = load_scenario(elsewhere / "scenario.yaml")
-    assert again.resolved == small.resolved
+    assert again.settings == small.settings
     assert_same(run(again, jobs=1), original)
     # The run id is the same, so the folder accepts the run.
     assert run(again, jobs=1, out=elsewhere).folder == elsewhere

@@ -309,8 +309,8 @@ def test_invalid_stop_rules_are_rejected(rule, said):
 
 def test_stop_rule_is_in_the_resolved_scenario_and_can_be_overridden(tmp_path):
     scenario = make_scenario()
-    assert scenario.resolved["replications"] == {"until": {WAIT: 0.8}, "at_most": 90}
+    assert scenario.settings["replications"] == {"until": {WAIT: 0.8}, "at_most": 90}
     assert (scenario.replications, scenario.stop_rule) == (90, StopRule({WAIT: 0.8}, 90))
     number = scenario.overridden(replications=7)
-    assert (number.replications, number.stop_rule, number.resolved["replications"]) == (7, None, 7)
+    assert (number.replications, number.stop_rule, number.settings["replications"]) == (7, None, 7)
     assert scenario.overridden(seed=5).stop_rule == scenario.stop_rule

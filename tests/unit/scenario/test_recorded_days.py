@@ -362,7 +362,7 @@ def test_removing_recorded_days_gives_all_options_typical_day(path, rest):
     file = path.with_name("usual.yaml")
     file.write_text(f"scenario: Usual\njourney: map.yaml\n{rest}\n")
     scenario = load_scenario(file)
-    for loaded in (scenario, reload_scenario(scenario.resolved, scenario.files)):
+    for loaded in (scenario, reload_scenario(scenario.settings, scenario.files)):
         for option in loaded.options:
             assert option.journey.arrivals.recorded is None
             assert option.journey.arrivals.per_hour == 30

@@ -14,7 +14,6 @@ from journeysim.answer.estimates.effects import MetricEffect
 from journeysim.answer.estimates.scorecard import Exclusion
 from journeysim.answer.estimates.uncertainty import PayoffVerdict, Spread
 from journeysim.answer.estimates.workloads import Levels
-from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import LazyMessage
 from journeysim.scenario.effects.values_in_effect import ChangedSetting
 from journeysim.scenario.scenario import Scenario
@@ -30,12 +29,6 @@ class Count(float):
 
 class Change(float):
     """A difference, which is shown as a whole number with its sign."""
-
-
-class KeyPath(str):
-    """The dotted path of a setting, which ``--json`` gives in its former spelling."""
-
-    __slots__ = ()
 
 
 class Share(float):
@@ -197,8 +190,6 @@ def _serialise(value: Any) -> Any:
             return list(map(_serialise, value))
         case float():
             return finite_or_none(float(value))
-        case KeyPath():
-            return to_former_path(str(value))
         case date() | str():
             return str(value)
         case _ if is_dataclass(value):

@@ -17,7 +17,6 @@ import numpy as np
 from journeysim.answer.estimates.comparison import NPV, OptionComparer
 from journeysim.answer.estimates.results import MetricKey, OptionResult
 from journeysim.answer.estimates.uncertainty import GainDistribution
-from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (
@@ -127,7 +126,7 @@ class BreakEven:
             "npv_without_effect": float(self.npv_without_effect.mean()),
             "programmes": {
                 name: {
-                    "effect": to_former_path(each.effect, "Programme"),
+                    "effect": each.effect,
                     "assumed": each.size,
                     **{
                         key: None

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable, Sequence
 
 from journeysim.answer.decision.records import Finding
-from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import translate_name
 
 _WORD = re.compile(r"[\u4e00-\u9fff]|[^\W_\u4e00-\u9fff]+")
@@ -34,7 +33,7 @@ def is_self_explanatory(name: str, changes: Sequence[Finding]) -> bool:
     if groups := [change.facts["group"] for change in changes if "group" in change.facts]:
         return _mentions(shown, groups) and bool(_QUANTITY.search(shown))
     facts = [str(fact) for change in changes for fact in change.facts.values()]
-    parts = (part for fact in facts for path in (fact, to_former_path(fact)) for part in path.split("."))
+    parts = (part for fact in facts for part in fact.split("."))
     explaining = _EMPTY_WORDS.sub(" ", shown)
     return _mentions(explaining, parts) or len(_WORD.findall(explaining)) >= _MIN_EXPLAINING_WORDS
 

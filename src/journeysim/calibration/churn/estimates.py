@@ -19,7 +19,6 @@ from journeysim.calibration.churn.tenure_fit import (
     do_cohorts_differ,
     does_churn_rise,
 )
-from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MAX_SPREAD
 from journeysim.market.retention.tenure import LIFETIME_MONTHS
@@ -44,11 +43,6 @@ class FittedParameter:
     value: float | str  # the value to write to the behaviour
     source: str  # the evidence, for the comment in the behaviour file
     sentence: str  # the estimate and its evidence as a sentence for the user; can be empty
-
-    @property
-    def path(self) -> str:
-        """The key under its former name."""
-        return to_former_path(self.key, "Behaviour")
 
 
 @dataclass(frozen=True)

@@ -44,9 +44,8 @@ from journeysim.journey.yaml.inner_map import (
     read_map_data,
     read_map_text,
 )
-from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import parse_percentage
-from journeysim.journey.yaml.spelling import choose_like, respell_text
+from journeysim.journey.yaml.spelling import respell_text
 from journeysim.journey.yaml.typed_text import respell_signs
 
 _ATOMIC_KEYS = frozenset(
@@ -105,22 +104,13 @@ def merge_map(
     def prepare(text: str) -> str:
         return rename_in_map(respell_text(text), {"needs": renamed_needs or {}})
 
-    def spell(path: str) -> str:
-        return ".".join(map(str, document.spell(tuple(path.split(".")))))
-
-    document, base = parse_leniently(edited_text, "")[0], base_text and prepare(base_text)
-    merge = _merge_texts(base, prepare(edited_text), fitted_text, wages)
-    merge.text = respell_text(merge.text, choose_like(document))
-    for paths in (merge.kept, merge.left_out, merge.hurried, merge.renewed):
-        paths[:] = map(spell, paths)
-    merge.apart = [(spell(path), own, fitted) for path, own, fitted in merge.apart]
-    return merge
+    return _merge_texts(base_text and prepare(base_text), prepare(edited_text), fitted_text, wages)
 
 
 def _merge_texts(
     base_text: str | None, edited_text: str, fitted_text: str, wages: Mapping[str, float] | None
 ) -> MapMerge:
-    """Merge three texts whose keys all have their former names; see `merge_map`."""
+    """Merge three texts whose keys all have their current names; see `merge_map`."""
     merge = MapMerge(is_known=base_text is not None)
     if (
         base_text is None

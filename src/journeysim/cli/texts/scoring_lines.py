@@ -52,7 +52,7 @@ def describe_scoring(journey: Journey, rules: ExperienceRules, unused: Collectio
     """Yield how waits of days, steps and customers are scored, except by the ``unused`` paths."""
     yield from _describe_days(journey, rules)
     points = journey.touchpoints
-    yield from group_alike({name: _describe_channel(point, rules) for name, point in points.items()})
+    yield from group_alike({name: _describe_channel(point) for name, point in points.items()})
     forms = _find_long_forms(journey, rules)
     yield from group_alike({name: _describe_own_work(points[name], rules) for name in forms})
     yield from group_alike({name: _list_scoring(journey, name, unused) for name in points})
@@ -117,22 +117,17 @@ def _describe_wait(wait: FollowUp, rules: ExperienceRules, *, is_counted: bool, 
     return add_details(text, [_("if customers are waiting for the bank here, add acceptable_wait")])
 
 
-def _describe_channel(point: Touchpoint, rules: ExperienceRules) -> Iterator[str]:
-    """Yield whether a step in a digital channel of another name is scored as an app."""
-    if point.without_customer or point.channel == "app" or not is_app_channel(point.channel):
-        return
-    app_channels = rules.encounters.app_channels
-    if is_app_channel(point.channel, app_channels):
+def _describe_channel(point: Touchpoint) -> Iterator[str]:
+    """Yield that a step in a digital channel of another name is scored as an app."""
+    if not point.without_customer and point.channel != "app" and is_app_channel(point.channel):
         yield _("scored as an app")
-    else:
-        yield cite_behaviour(_("not scored as an app"), "encounters.app_channels", app_channels)
 
 
 def _describe_own_work(point: Touchpoint, rules: ExperienceRules) -> Iterator[str]:
     """Yield how a long time at a form or machine counts."""
     waiting = rules.waiting
     free = format_mean_duration(waiting.own_work_free)
-    as_queue = waiting.app_as_queue if is_app_channel(point.channel, rules.encounters.app_channels) else 1.0
+    as_queue = waiting.app_as_queue if is_app_channel(point.channel) else 1.0
     if share := waiting.own_work * as_queue:
         text = _("{share} of the time beyond {time} a visit at forms and machines counts as waiting")
         yield text.format(share=format_percent(share, 2), time=free)
@@ -149,7 +144,7 @@ def _find_long_forms(journey: Journey, rules: ExperienceRules) -> list[str]:
     long = set[str]()
     for name, point in points.items():
         servers = {journey.staff[group].kind for group in journey.groups_serving(journey.lines_of(point))}
-        is_self_service = is_self_service_channel(point.channel, rules.encounters.app_channels)
+        is_self_service = is_self_service_channel(point.channel)
         if point.lane == "front" and (is_self_service or "machine" in servers):
             forms.add(name)
     if not forms:

@@ -6,14 +6,14 @@ from collections.abc import Collection
 
 from journeysim.journey.expected.routes import RuleShare, find_all_targets, iter_rule_shares
 from journeysim.journey.expected.workload import find_arriving_kinds
-from journeysim.journey.schema.channel_kinds import AppChannels, is_self_service_channel
+from journeysim.journey.schema.channel_kinds import is_self_service_channel
 from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint, find_reachable_nodes
 from journeysim.language import gettext_noop, lazy_format
 
 
-def find_notices(journey: Journey, app_channels: AppChannels = "digital") -> set[str]:
+def find_notices(journey: Journey) -> set[str]:
     """Return the touchpoints that end a wait with news and no service, such as a letter.
 
     A notice is scored like a self-service step that works, and costs the customer no effort.
@@ -33,14 +33,14 @@ def find_notices(journey: Journey, app_channels: AppChannels = "digital") -> set
             target for rule in point.get_rules("next") if rule.after is None for target, _ in rule.targets
         ]
         goes_on = any(target in points and not points[target].without_customer for target in stays)
-        return point.lane == "front" and not _has_service(point, app_channels) and not goes_on
+        return point.lane == "front" and not _has_service(point) and not goes_on
 
     return set(filter(is_bare, after_waits & points.keys()))
 
 
-def _has_service(point: Touchpoint, app_channels: AppChannels = "digital") -> bool:
+def _has_service(point: Touchpoint) -> bool:
     """Return whether the customer feels a step even if it does not fail."""
-    has_server = point.queue or point.blame or is_self_service_channel(point.channel, app_channels)
+    has_server = point.queue or point.blame or is_self_service_channel(point.channel)
     return bool(has_server) and not point.without_customer
 
 

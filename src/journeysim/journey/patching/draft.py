@@ -39,7 +39,6 @@ from journeysim.journey.yaml.document import (
     get_nested,
     rewrite_values,
 )
-from journeysim.journey.yaml.key_names import to_former_path
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import lazy_format
@@ -61,7 +60,6 @@ class Draft:
         self.implied = dict(document.implied)
         self._model = model
         self._original = document
-        self._section = document.section
         is_former = source is not None and source.has_former_line_order
         self._year_from = REFERENCE_MONDAY if is_former else None
 
@@ -204,7 +202,6 @@ class Draft:
 
     def _record_positions(self, loc: Loc, patch: Patch) -> None:
         """Record the line and column numbers at which a changed value was written in its source file."""
-        spelt = self.marks.get(loc, NodePosition(patch.value_place))
         self.refused = {old for old in self.refused if old[: len(loc)] != loc}
         self.implied = {old: each for old, each in self.implied.items() if old[: len(loc)] != loc}
         self.marks = {old: mark for old, mark in self.marks.items() if old[: len(loc)] != loc}
@@ -217,11 +214,11 @@ class Draft:
                 )
                 for inner, mark in patch.source.part(patch.loc).marks.items()
             }
-        is_renamed = patch.path != to_former_path(patch.path, self._section) and len(written) == len(loc)
+        is_renamed = patch.spell() != patch.path and len(written) == len(loc)
         self.marks[loc] = NodePosition(
             patch.value_place,
             None if isinstance(loc[-1], int) else patch.path_place,
-            written if is_renamed else spelt.written,
+            written if is_renamed else (),
             str(patch.source.spell(patch.loc)[-1]) if patch.source and "set" in patch.loc[-2:-1] else "",
             origin,
         )

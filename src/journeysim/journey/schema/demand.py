@@ -384,9 +384,7 @@ class Arrivals(StrictModel):
         "takes its weekday's mean.",
         examples=[{"file": "tickets.xlsx"}],
     )
-    volume_factor: Annotated[
-        NonNegative, Key("scale", former="scale", label=gettext_noop("factor on arrivals"))
-    ] = Field(
+    volume_factor: Annotated[NonNegative, Key("scale", label=gettext_noop("factor on arrivals"))] = Field(
         1.0,
         description="Multiplier on arrivals. With a log, each extra customer arrives within minutes of a "
         "real one. In a market, a value below 1 means that the missing customers have lost their branch and "

@@ -9,8 +9,8 @@ import yaml
 
 from journeysim.journey.schema.touchpoints import ROUTE_KEYS
 from journeysim.journey.yaml.document import Document, Loc, get_entries, get_nested
-from journeysim.journey.yaml.key_names import PATH_PART
 from journeysim.language import _
+from journeysim.utils.dotted_paths import PATH_PART
 
 
 def list_guesses(document: Document, market: Mapping[str, Any] | None = None) -> list[Loc]:

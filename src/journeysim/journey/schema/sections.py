@@ -144,7 +144,7 @@ class JourneySections(StrictModel):
         "and bank holidays) and `working weekend` (official working Saturdays and Sundays).",
         examples=["CN", "DE-BY"],
     )
-    day_types: Annotated[dict[DayName, DayKeys], Key(former="days")] = Field(
+    day_types: dict[DayName, DayKeys] = Field(
         {},
         max_length=200,
         description="Names for special days, usable wherever a setting varies by day. `10th or before` "
@@ -195,7 +195,7 @@ class JourneySections(StrictModel):
             examples=[{"tellers": {"count": 3, "serves": ["line"]}}],
         )
     )
-    working_time_rules: Annotated[WorkRules, Key(former="rules")] = Field(
+    working_time_rules: WorkRules = Field(
         WorkRules(),
         description="Rules for employees who are listed by name.",
         examples=[{"rest": "12 h"}],
@@ -252,7 +252,7 @@ class JourneySections(StrictModel):
         "changed in the map or deleted here.",
         examples=[{"staff.tellers.count": 3}],
     )
-    validation_status: Annotated[Trust | None, Key(former="trust")] = Field(
+    validation_status: Trust | None = Field(
         None,
         description="How reliable the map proved against records. `fit` writes it, and every run reports it.",
         examples=["today"],
@@ -263,7 +263,7 @@ class JourneySections(StrictModel):
         "them.",
         examples=[["shared-servers"]],
     )
-    observed_satisfaction: Annotated[Share | None, Key(former="rating")] = Field(
+    observed_satisfaction: Share | None = Field(
         None,
         description="Share of satisfied customers in the branch's own ratings, which `fit` records for "
         "comparison.",

@@ -343,7 +343,7 @@ class StaffGroup(StrictModel):
         description="Number or names of absent employees, by day. They are still paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
     )
-    sickness_rate: Annotated[Share | None, Key("sickness", former="sick")] = Field(
+    sickness_rate: Annotated[Share | None, Key("sickness")] = Field(
         None,
         description="Daily probability that an employee is on paid sick leave, on top of `absent`.",
         examples=[0.05],
@@ -391,9 +391,7 @@ class StaffGroup(StrictModel):
         description="Faster service while the queue is long.",
         examples=[{"from_length": 3, "time_factor": 0.8}],
     )
-    attentive_share: Annotated[
-        Share | None, Key(former="attentive", label=gettext_noop("attentive share of {name}"))
-    ] = Field(
+    attentive_share: Annotated[Share | None, Key(label=gettext_noop("attentive share of {name}"))] = Field(
         None,
         description="Probability of attentive service. Default: the behaviour's "
         "`encounters.attentive_share`.",

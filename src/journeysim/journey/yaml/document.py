@@ -10,8 +10,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from journeysim.errors import Problem
-from journeysim.journey.yaml.key_names import find_file_section, look_up_key, look_up_keys
 from journeysim.language import lazy_format
+from journeysim.migration.key_notes import FormerKey
+from journeysim.migration.keys import KeyStatus, find_file_section, look_up_key, look_up_keys
 
 Loc = tuple[str | int, ...]
 """The location of a value in a document, as the sequence of keys and list indices that lead to it."""
@@ -64,8 +65,9 @@ class Document:
     writer: WriterVersion | None = None  # the journeysim version that wrote the file, if stated
     # Contents of data files that exist only in memory, such as a network passed from Python, by name.
     attached: Mapping[str, bytes] = field(default_factory=dict, repr=False)
-    section: str = ""  # what the top of the document is, such as ``Journey``; see `key_names`
+    section: str = ""  # what the top of the document is, such as ``Journey``; see `migration.keys`
     implied: Mapping[Loc, Implied] = field(default_factory=dict, repr=False)  # see `complete_map`
+    former_keys: tuple[FormerKey, ...] = field(default=(), repr=False)  # what `adopt_names` has found
     # Whether this is a saved run's scenario whose changes ordered a schedule's lines by one fixed year alone.
     has_former_line_order: bool = False
 
@@ -135,8 +137,9 @@ class Document:
 
 
 def adopt_names(document: Document, problems: list[Problem], section: str = "") -> Document:
-    """Translate a document's keys and paths to their current names, remembering their spelling.
+    """Translate a document's keys and paths to their current names, remembering their spelling for errors.
 
+    A key that no longer exists is dropped if it stands in a file, and otherwise left to be rejected.
     Translating a document again changes nothing.
 
     Parameters
@@ -145,46 +148,16 @@ def adopt_names(document: Document, problems: list[Problem], section: str = "") 
     section : what the top of the document is; by default, its keys tell.
     """
     section = section or find_file_section(document.data)
-    spelt: dict[Loc, str] = {}
-
-    def adopt(key: Any, within: str, loc: Loc) -> Any:
-        names = look_up_key(within, key)
-        if names.former != names.current:
-            spelt[loc] = key
-        return names.current
-
-    def translate(data: Any, within: str, loc: Loc, as_written: Loc) -> Any:
-        if isinstance(data, list | tuple) and within:
-            return [
-                adopt(value, within, (*loc, number))
-                if isinstance(value, str) and within.startswith(".")
-                else translate(value, within, (*loc, number), (*as_written, number))
-                for number, value in enumerate(data)
-            ]
-        if not (isinstance(data, Mapping) and within):
-            return data
-        entries: dict[Any, Any] = {}
-        for key, value in data.items():
-            _former, current, inner = look_up_key(within, key)
-            if current in entries:
-                place = document.where_key((*as_written, key))
-                path = format_loc((*as_written, key))
-                problem = lazy_format("{} and {} are two names for the same key", spelt[*loc, current], key)
-                hint = lazy_format("keep only {}", current)
-                problems.append(Problem(place.file, place.line, place.column, path, problem, "", hint))
-                continue
-            adopt(key, within, (*loc, current))
-            entries[current] = translate(value, inner, (*loc, current), (*as_written, key))
-        return entries
+    translator = _Translator(document, problems)
 
     def relocate(loc: Loc) -> Loc:
         return tuple(key.current for key in look_up_keys(section, loc))
 
-    data = translate(document.data, section, (), ())
+    data = translator.translate(document.data, section, (), ())
     marks: dict[Loc, NodePosition] = {}
     for loc, mark in document.marks.items():
         marks.setdefault(relocate(loc), mark)
-    for loc, key in spelt.items():
+    for loc, key in translator.spelt.items():
         mark = marks.get(loc) or NodePosition(replace(document, data=data, marks=marks).where(loc))
         marks[loc] = mark._replace(written=mark.written or (key,))
     return replace(
@@ -194,7 +167,64 @@ def adopt_names(document: Document, problems: list[Problem], section: str = "") 
         refused=frozenset(map(relocate, document.refused)),
         unspaced={relocate(loc): found for loc, found in document.unspaced.items()},
         section=section,
+        former_keys=(*document.former_keys, *translator.former_keys),
     )
+
+
+@dataclass
+class _Translator:
+    """Translation of a document's data, which records the former keys that it meets."""
+
+    document: Document
+    problems: list[Problem]
+    spelt: dict[Loc, str] = field(default_factory=dict)  # the former name of each key, by its new location
+    former_keys: list[FormerKey] = field(default_factory=list)
+
+    def translate(self, data: Any, section: str, loc: Loc, as_written: Loc) -> Any:
+        """Return the data at a location with today's keys."""
+        if isinstance(data, list | tuple) and section:
+            return self._translate_items(data, section, loc, as_written)
+        if not (isinstance(data, Mapping) and section):
+            return data
+        entries: dict[Any, Any] = {}
+        for key, value in data.items():
+            status = look_up_key(section, key)
+            places = (*loc, status.current), (*as_written, key)
+            if status.current in entries:
+                self._refuse_second_name(*places)
+            elif self._adopt(key, status, *places):
+                entries[status.current] = self.translate(value, status.section, *places)
+        return entries
+
+    def _translate_items(self, items: Iterable[Any], section: str, loc: Loc, as_written: Loc) -> list[Any]:
+        kept: list[Any] = []
+        for number, item in enumerate(items):
+            places = (*loc, len(kept)), (*as_written, number)
+            if not (isinstance(item, str) and section.startswith(".")):
+                kept.append(self.translate(item, section, *places))
+            elif self._adopt(item, status := look_up_key(section, item), *places):
+                kept.append(status.current)
+        return kept
+
+    def _adopt(self, key: Any, status: KeyStatus, loc: Loc, as_written: Loc) -> bool:
+        """Record a key if it is a former one, and return whether it stays."""
+        if key == status.current and not status.is_removed:
+            return True
+        place = self.document.where_key(as_written)
+        is_in_file = as_written in self.document.marks and place.line > 0
+        if is_in_file:
+            self.former_keys.append(FormerKey(place.file, place.line, place.column, key, status))
+        if is_in_file and status.is_removed:
+            return False
+        self.spelt[loc] = key
+        return True
+
+    def _refuse_second_name(self, loc: Loc, as_written: Loc) -> None:
+        place, path = self.document.where_key(as_written), format_loc(as_written)
+        first = self.spelt.get(loc, loc[-1])
+        problem = lazy_format("{} and {} are two names for the same key", first, as_written[-1])
+        hint = lazy_format("keep only {}", loc[-1])
+        self.problems.append(Problem(place.file, place.line, place.column, path, problem, "", hint))
 
 
 def get_entries(data: Any, *loc: str | int) -> dict[str, Any]:

@@ -48,8 +48,6 @@ class Key:
     roles : what the key does; see `StrictModel.list_keys`.
     refers_to : the section of the map that defines the names in its value, or several between spaces.
     or_word : a word that can stand in place of such a name.
-    former : the key's former name, which files may still use.
-    holds : the section under the key, if its type does not tell; see `key_names`.
     label : the words for a change to the key. ``{name}`` is the first name in its path.
     entry_labels : the same for the entries under the key, where ``*`` is any.
     """
@@ -59,15 +57,12 @@ class Key:
         *roles: Role,
         refers_to: str = "",
         or_word: str = "",
-        former: str = "",
-        holds: str = "",
         label: str = "",
         entry_labels: Mapping[str, str] | None = None,
     ) -> None:
         self.roles = frozenset(roles)
         self.refers_to = refers_to.split()
         self.or_word = or_word
-        self.former, self.holds = former, holds
         self.label, self.entry_labels = label, entry_labels or {}
 
 

@@ -22,7 +22,6 @@ from journeysim.experience.parameters import ExperienceRules, Score
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.hints.problems import describe_requirement, make_problem
 from journeysim.journey.yaml.document import Document, Loc, format_loc, get_nested, overlaps_any
-from journeysim.journey.yaml.keys import Key
 from journeysim.journey.yaml.scalars import (
     Count,
     Id,
@@ -192,7 +191,7 @@ class ComplaintRules(StrictModel):
         description="Share of a customer's dissatisfaction that remains after each way of handling a "
         "complaint."
     )
-    learning_rate: Annotated[Share, Key(former="lessons")] = Field(
+    learning_rate: Share = Field(
         description="Rise in visit scores for every 100 complaints resolved per 10,000 customers."
     )
     lessons_most: Share = Field(description="Largest total rise in visit scores from complaints.")
@@ -206,7 +205,7 @@ class ChurnRules(StrictModel):
     follows a proportional hazards model.
     """
 
-    annual_rate: Annotated[ShareIfKnown, Key(former="per_year")] = Field(
+    annual_rate: ShareIfKnown = Field(
         description="Today's annual churn, such as 0.12. Switching is scaled to match it, but deaths and "
         "moves are not."
     )
@@ -230,11 +229,11 @@ class ChurnRules(StrictModel):
     waiting: NonNegative = Field(
         description="Annual hazard of leaving for a customer wholly dissatisfied with waiting."
     )
-    reputation: Annotated[NonNegative, Key(former="heard")] = Field(
+    reputation: NonNegative = Field(
         description="How strongly reputation retains customers. At 0.3, a rise of 0.1 cuts switching by 3%."
     )
     usual_heard: Score = Field(description="The normal reputation, which leaves churn unchanged.")
-    satisfaction_effect: Annotated[NonNegative, Key(former="satisfied")] = Field(
+    satisfaction_effect: NonNegative = Field(
         0.0,
         description="How strongly satisfaction retains customers. At 0.8, a rise of 0.1 cuts switching by "
         "8%, except that for setbacks.",
@@ -243,11 +242,11 @@ class ChurnRules(StrictModel):
         0.0,
         description="The normal satisfaction, which leaves churn unchanged.",
     )
-    price_elasticity: Annotated[NonNegative, Key(former="price")] = Field(
+    price_elasticity: NonNegative = Field(
         0.0,
         description="Percentage rise in churn when prices rise by 1%.",
     )
-    inconvenience_effect: Annotated[NonNegative, Key(former="branch")] = Field(
+    inconvenience_effect: NonNegative = Field(
         0.0,
         description="Customers who lose a convenient branch or hours leave exp(this) times as often.",
     )
@@ -264,7 +263,7 @@ class ChurnRules(StrictModel):
         description="Months for which a customer is new, and cannot reach the top two loyalty tiers."
     )
     newcomer: Positive = Field(description="Multiplier on a new customer's hazard of switching.")
-    heterogeneity: Annotated[SpreadIfKnown, Key(former="spread")] = Field(
+    heterogeneity: SpreadIfKnown = Field(
         UNKNOWN,
         description="Coefficient of variation of new customers' tendency to leave. `fit-churn` estimates it.",
     )
@@ -294,9 +293,7 @@ class BankChoiceRules(StrictModel):
     """Parameters for how people choose a new bank."""
 
     by_reputation: Share = Field(description="Share of people who choose by reputation.")
-    by_size: Annotated[Share, Key(former="by_strength")] = Field(
-        description="Share of people who choose by size."
-    )
+    by_size: Share = Field(description="Share of people who choose by size.")
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
         description="How strongly reputation attracts people who choose a bank (a logit coefficient)."
@@ -329,7 +326,7 @@ class SurveyRules(StrictModel):
 class MoneyRules(StrictModel):
     """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
-    acquisition_cost_ratio: Annotated[NonNegative, Key(former="acquisition")] = Field(
+    acquisition_cost_ratio: NonNegative = Field(
         description="Cost of acquiring a customer, in years of retention cost."
     )
     retention_share: Share = Field(
@@ -338,9 +335,7 @@ class MoneyRules(StrictModel):
     served_share: Share = Field(
         description="Share of the margin that depends on being served. An unserved case costs 1/7 of it."
     )
-    discount_rate: Annotated[Rate, Key(former="discount")] = Field(
-        description="Annual discount rate of the NPV."
-    )
+    discount_rate: Rate = Field(description="Annual discount rate of the NPV.")
 
 
 class RelativeChange(NamedTuple):
@@ -363,14 +358,12 @@ class Behaviour(ExperienceRules):
     preset: Text = Field("", description="The preset that supplies any parameters not given here.")
     satisfaction: SatisfactionRules = Field(description="How visit scores change satisfaction.")
     ladder: LoyaltyTierRules = Field(description="The loyalty tiers.")
-    word_of_mouth: Annotated[StoryRules, Key(former="telling")] = Field(
+    word_of_mouth: StoryRules = Field(
         description="Which visits customers talk about, and how many people they tell."
     )
     hearing: ReputationRules = Field(description="How word of mouth changes a bank's reputation.")
     complaints: ComplaintRules = Field(description="Complaints after a bad visit, and service recovery.")
-    churn: Annotated[ChurnRules, Key(former="leaving")] = Field(
-        description="How often customers leave the bank, and for what reasons."
-    )
+    churn: ChurnRules = Field(description="How often customers leave the bank, and for what reasons.")
     choosing: BankChoiceRules = Field(description="How people choose a new bank.")
     money: MoneyRules = Field(
         description="Customer acquisition and retention costs, margins and the discount rate."
@@ -378,16 +371,14 @@ class Behaviour(ExperienceRules):
     survey: SurveyRules = Field(
         SurveyRules.model_construct(), description="The results of the bank's own customer survey."
     )
-    parameter_sampling: Annotated[
-        dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]], Key(former="worlds", holds="*.Behaviour")
-    ] = Field(
+    parameter_sampling: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
         {},
         max_length=MAX_UNCERTAIN_PARAMETERS,
         description="The uncertain parameters and their plausible ranges. Each replication of a market "
         "samples its own values. Parameters under the same name are sampled together.",
         examples=[{"leaving": {"churn.annual_rate": "0.03 to 0.2"}}],
     )
-    known: Annotated[tuple[Text, ...], Key(holds=".Behaviour")] = Field(
+    known: tuple[Text, ...] = Field(
         (),
         description="Parameters that the bank has entered or measured, which are not sampled. By default, "
         "these are the parameters that differ from every preset.",

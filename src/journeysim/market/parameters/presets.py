@@ -35,28 +35,24 @@ from journeysim.journey.schema.hints.problems import (
 )
 from journeysim.journey.schema.json_schema import to_json_schema
 from journeysim.journey.schema.patches import Patch, split_path
-from journeysim.journey.yaml.document import Document, Loc, WriterVersion, adopt_names, format_loc, get_nested
+from journeysim.journey.yaml.document import Document, Loc, adopt_names, format_loc, get_nested
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.scalars import format_map_duration, parse_duration
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour
-from journeysim.market.parameters.former_presets import (
-    ADDED_EFFECTS,
-    FORMER_PARAMETERS,
-    FORMER_SCORING,
+from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_PATH
+from journeysim.market.parameters.preset_gaps import (
     METADATA_KEYS,
     fill_from_preset,
-    find_outdated_defaults,
-    find_replacement,
-    find_unknown_keys,
     has_all_sections,
-    is_former_value,
+    list_values,
     locate_effect_range,
     remove_parameters,
     with_added_effects,
-    with_scoring,
 )
-from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_PATH
+from journeysim.migration.key_notes import note_former_keys
+from journeysim.migration.keys import look_up_key
+from journeysim.migration.presets import ADDED_EFFECTS, find_outdated_defaults, is_former_value
 
 DEFAULT_PRESET = "rules-of-thumb"
 PRESETS = (DEFAULT_PRESET, "evidence")
@@ -255,15 +251,15 @@ def update_preset_values(scenario: Document) -> Document:
     if name not in PRESETS:
         return scenario
     results = None if scenario.writer is None else scenario.writer.results
-    outdated = find_outdated_defaults(
-        behaviour.data, _read_preset(name).base.data, PRESETS.index(name), results
-    )
-    preset = _read_preset(name).base
-    updated = remove_parameters(with_added_effects(behaviour, preset), outdated)
-    if behaviour.data.get(BEHAVIOUR_KEY) == preset.data[BEHAVIOUR_KEY]:  # a user's own file keeps its scoring
-        updated = with_scoring(
-            updated, {path: get_nested(preset.data, split_path(path)) for path in FORMER_SCORING}
-        )
+    preset, known = _read_preset(name).base, behaviour.data.get("known")
+    values = {
+        path: value
+        for path, value in list_values(behaviour.data).items()
+        if not (isinstance(known, list) and path in known)
+    }
+    outdated = find_outdated_defaults(values, list_values(preset.data), PRESETS.index(name), results)
+    locs = frozenset(tuple(split_path(path)) for path in outdated)
+    updated = remove_parameters(with_added_effects(behaviour, preset), locs)
     return replace(scenario, data={**scenario.data, BEHAVIOUR_KEY: updated.data})
 
 
@@ -335,17 +331,9 @@ def _mark_known_parameters(document: Document, source: BehaviourSource, patches:
 
 def _with_replacement(problem: Problem, path: str) -> Problem:
     """Reword an error about an obsolete parameter so that the message names its replacement."""
-    replacement = find_replacement(path)
-    return (
-        replace(
-            problem,
-            problem=_REMOVED_MESSAGE,
-            found="",
-            hint=lazy_format("it was replaced by {}", replacement),
-        )
-        if replacement
-        else problem
-    )
+    key = look_up_key(".Behaviour", path)
+    hint = key.replacement and lazy_format("it was replaced by {}", key.replacement)
+    return replace(problem, problem=_REMOVED_MESSAGE, found="", hint=hint) if key.is_removed else problem
 
 
 def _describe_preset_value(loc: Loc) -> str:
@@ -354,9 +342,7 @@ def _describe_preset_value(loc: Loc) -> str:
     value = get_nested(preset.data, loc)
     if isinstance(value, dict):
         return lazy_format("to give only the values that differ, use `preset` with `set`")
-    return lazy_format(
-        "the preset {} has {}: {}", DEFAULT_PRESET, preset.spell(loc)[-1], preview_value(value)
-    )
+    return lazy_format("the preset {} has {}: {}", DEFAULT_PRESET, loc[-1], preview_value(value))
 
 
 @functools.cache
@@ -366,40 +352,17 @@ def _read_preset(name: str) -> BehaviourSource:
 
 
 def _build_source(document: Document, text: str = "", *, is_inline: bool = False) -> BehaviourSource:
-    """Prepare a user's behaviour parameters for validation, filling gaps from their preset.
-
-    The behaviour can have been written for an earlier version, so removed parameters are handled here too.
-    """
+    """Prepare a user's behaviour parameters for validation, filling gaps from their preset."""
     document = expand_percentages(respell_values(document, Behaviour), Behaviour)
     data = document.data
     if not isinstance(data, dict):
         return BehaviourSource(document, text=text, is_inline=is_inline)
-    preset, problems, warnings = data.get("preset") or _find_preset_by_title(data.get(BEHAVIOUR_KEY)), [], []
+    preset = data.get("preset") or _find_preset_by_title(data.get(BEHAVIOUR_KEY))
+    problems, warnings = [], list(note_former_keys(document.former_keys))
     if preset not in PRESETS:
         hint = suggest_name(str(preset), PRESETS)
         problems.append(make_problem(document, ("preset",), "unknown preset", preview_value(preset), hint))
         preset = DEFAULT_PRESET
-    removed = [loc for loc in find_unknown_keys(data, Behaviour) if find_replacement(format_loc(loc))]
-    chosen = [
-        loc for loc in removed if get_nested(data, loc) not in FORMER_PARAMETERS[format_loc(loc)].values
-    ]
-    problems += [
-        make_problem(
-            document,
-            loc,
-            _REMOVED_MESSAGE,
-            preview_value(get_nested(data, loc)),
-            lazy_format("it was replaced by {}", find_replacement(format_loc(loc))),
-        )
-        for loc in chosen
-    ]
-    left_out = [format_loc(loc) for loc in removed if loc not in chosen]
-    if left_out:
-        problem = lazy_format(
-            "these parameters no longer exist and were ignored, because they had the preset's values: {}",
-            _format_paths(left_out),
-        )
-        warnings.append(make_problem(document, (), problem))
     known = data.get("known")
     entered = _find_entered_parameters(data)
     if isinstance(known, list):
@@ -411,9 +374,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
         # given uncertainty ranges.
         base = remove_parameters(base, frozenset(map(locate_effect_range, ADDED_EFFECTS)))
         document = with_added_effects(document, _read_preset(DEFAULT_PRESET).base)
-    if has_all_sections(data) or _is_earlier_fit(document, text):
-        document = with_scoring(document, FORMER_SCORING)
-    complete, missing = fill_from_preset(remove_parameters(document, frozenset(removed)), base)
+    complete, missing = fill_from_preset(document, base)
     # Older behaviours predate the models that these ranges belong to, so no warning is needed.
     missing = tuple(path for path in missing if MODEL_PATH_PREFIX not in path)
     if missing and "preset" not in data:
@@ -422,12 +383,6 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
         )
         warnings.append(make_problem(document, (), problem))
     return BehaviourSource(complete, (), text, is_inline, preset, entered, tuple(warnings), tuple(problems))
-
-
-def _is_earlier_fit(document: Document, text: str) -> bool:
-    """Return whether `fit-churn` wrote a file before it began to state its version in the first line."""
-    is_fitted = bool(text) and document.data.get(BEHAVIOUR_KEY) == CALIBRATED_PRESET_LABEL
-    return is_fitted and WriterVersion.of(text) is None
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
@@ -449,19 +404,12 @@ def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
     A parameter counts as changed if its value matches no current or former preset. A value that was copied
     from a preset does not count as known.
     """
-    presets = [_read_preset(name).base.data for name in PRESETS]
-
-    def find_entered(section: Mapping[str, Any], loc: Loc) -> Iterator[str]:
-        for key, value in section.items():
-            path = (*loc, key)
-            if isinstance(value, dict):
-                yield from find_entered(value, path)
-            elif value not in [get_nested(preset, path) for preset in presets] and not is_former_value(
-                format_loc(path), value
-            ):
-                yield format_loc(path)
-
-    return frozenset(find_entered(data, ()))
+    presets = [list_values(_read_preset(name).base.data) for name in PRESETS]
+    return frozenset(
+        path
+        for path, value in list_values(data).items()
+        if value not in [preset.get(path) for preset in presets] and not is_former_value(path, value)
+    )
 
 
 def _format_paths(paths: Sequence[str]) -> str:
@@ -575,10 +523,6 @@ NO_SOURCE = "no source given"
 OVERRIDE_SOURCE = gettext_noop("set in this scenario; {} in the preset {}")
 """Source text for an inline value that differs from the preset's."""
 
-_FORMER_SCORING_SOURCE = gettext_noop(
-    "assumption; a file of an earlier release keeps the scoring of that release"
-)
-
 _OWN_DATA_DEFAULTS = {
     HAZARD_RATIO_PATH: UNKNOWN,
     "churn.hazard_ratio_source": "study",
@@ -648,9 +592,6 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
             if format_loc(loc) in taken and loaded.base.where(loc).file == default.base.file
         }
         sources = {path: preset_sources[path] for path in taken}
-        for path in FORMER_SCORING:
-            if tuple(split_path(path)) not in loaded.base.marks:
-                sources[path] = _FORMER_SCORING_SOURCE
         return sources | parse_source_comments(loaded.base, loaded.text)
     if not loaded.preset or load_preset(loaded.preset).behaviour.behaviour != loaded.behaviour.behaviour:
         return {}

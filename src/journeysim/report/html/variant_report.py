@@ -11,7 +11,6 @@ from journeysim.answer.short.cells import AnswerRow
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.answer.wording.changes import label_changes
 from journeysim.catalogue.metric_table import METRICS
-from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.pages.templates import load_template
 from journeysim.report.html.first_page import encode_curve
@@ -64,7 +63,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 def _describe_variant(comparison: VariantComparison, name: str) -> str:
     """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
-    changes = adopt_names(Document(comparison.changes.get(name, {}), ""), [], "VariantFile").data
+    changes = comparison.changes.get(name, {})
     models = {each: run.scenario.baseline_option for each, run in comparison.runs.items()}
     unchanged = [each for each in models if comparison.changes.get(each, {}).keys() <= {"description"}]
     # The value between two changes to one path is in no loaded model.

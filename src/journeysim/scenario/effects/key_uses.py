@@ -256,10 +256,7 @@ _RATES = Requirement(
 )
 _SELF_SERVICE = Requirement(
     lambda change: (
-        any(
-            is_self_service_channel(each or "", change.option.behaviour.encounters.app_channels)
-            for each in (change.before, change.after)
-        )
+        any(is_self_service_channel(each or "") for each in (change.before, change.after))
         or _changes_bank_calls(change)
         or any({change.before, change.after} & each.channels.keys() for each in change.option.journeys)
     ),

@@ -42,7 +42,6 @@ from journeysim.journey.yaml.document import Document, FilePosition, Loc, get_en
 from journeysim.journey.yaml.inner_map import (
     has_inner_map,
 )
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.journey.yaml.reader import read_leniently
 from journeysim.language import Wording, gettext_noop, lazy_format
@@ -50,6 +49,7 @@ from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import BEHAVIOUR_KEY as BEHAVIOUR, is_file_name
 from journeysim.market.settings import BranchFile, DateRange, Market
+from journeysim.migration.keys import to_current_path
 from journeysim.scenario.calendar.special_days import count_days_to_monthly_days, count_default_days
 from journeysim.scenario.changes.replacements import Overreach
 from journeysim.scenario.changes.roster_effects import is_roster_effect
@@ -129,6 +129,7 @@ def _merge_documents(base: Document, scenario: Document) -> Document:
         data=data,
         marks={**base.marks, **scenario.marks},
         refused=base.refused | scenario.refused,
+        former_keys=(*base.former_keys, *scenario.former_keys),
     )
 
 

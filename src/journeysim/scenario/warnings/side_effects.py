@@ -74,7 +74,7 @@ def report_side_effects(
     swept: dict[str, list[tuple[Patch, Mapping[str, Any]]]] = {}
     for name, own in changes.items():
         for patch in (each for each in own if each.loc[:1] == ("grid",)):
-            swept.setdefault(patch.spell(), []).append((patch, remedies.get((name, patch.spell()), {})))
+            swept.setdefault(patch.path, []).append((patch, remedies.get((name, patch.path), {})))
     warnings = (
         merge_warnings(group, swept.get(group[0].path, ()) if group[0].option else ())
         for group in alike.values()

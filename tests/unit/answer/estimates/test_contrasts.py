@@ -106,7 +106,7 @@ def test_run_reports_scenario_contrasts(tmp_path):
 @pytest.mark.slow
 def test_contrasts_are_saved_and_do_not_change_the_run_id(tmp_path):
     with_, without = parse_in_folder(tmp_path, SCENARIO + CONTRASTS), parse_in_folder(tmp_path, SCENARIO)
-    assert compute_run_id(with_.resolved, with_.files) == compute_run_id(without.resolved, without.files)
+    assert compute_run_id(with_.settings, with_.files) == compute_run_id(without.settings, without.files)
     first = run(without, jobs=1, out=tmp_path / "runs")
     assert "contrasts" not in first.document
     second = run(with_, jobs=1, out=tmp_path / "runs")

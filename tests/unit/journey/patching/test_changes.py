@@ -37,7 +37,7 @@ FAILURES = "touchpoints.counter.failure_rate"
 )
 def test_an_amount_is_added_also_in_the_saved_scenario(option, path, value):
     scenario = parse_scenario(small_scenario(f"options: {{Today: {{}}, More: {{{option}}}}}"))
-    for each in (scenario, parse_scenario(format_saved_scenario(scenario.resolved))):
+    for each in (scenario, parse_scenario(format_saved_scenario(scenario.settings))):
         assert get_nested(each.options[1].journey.document.data, path.split(".")) == value
 
 
@@ -47,7 +47,7 @@ def test_an_amount_is_added_to_a_schedule_that_an_extended_scenario_sets(tmp_pat
         "{scenario: Heir, extends: parent.yaml, add: {arrivals.per_hour: -1}}"
     )
     scenario = journeysim.load_scenario(tmp_path / "heir.yaml")
-    for each in (scenario, parse_scenario(format_saved_scenario(scenario.resolved))):
+    for each in (scenario, parse_scenario(format_saved_scenario(scenario.settings))):
         rates = each.baseline_option.journey.document.data["arrivals"]["per_hour"]
         assert list(rates.values()) == [7, 15]
 

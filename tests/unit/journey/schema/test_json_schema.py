@@ -17,9 +17,7 @@ from journeysim.journey.load import parse_journey
 from journeysim.journey.schema.distributions import DISTRIBUTION_FAMILIES
 from journeysim.journey.schema.json_schema import build_journey_schema
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.journey.yaml.reader import parse_document, read_document
-from journeysim.journey.yaml.spelling import to_written_data
 
 SCHEMA = build_journey_schema()
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
@@ -90,16 +88,14 @@ def test_unknown_keys_are_rejected_everywhere() -> None:
 
 
 def test_schema_has_all_model_keys() -> None:
-    assert list(SCHEMA["properties"]) == [
-        to_current_path(field.alias or name) for name, field in Journey.model_fields.items()
-    ]
+    assert list(SCHEMA["properties"]) == [field.alias or name for name, field in Journey.model_fields.items()]
     distribution = SCHEMA["$defs"]["Distribution"]["properties"]
     assert [*DISTRIBUTION_FAMILIES, "by_need", "by_segment"] == list(distribution)
 
 
 @pytest.mark.parametrize("file", sorted((ROOT / "journeys").glob("*.yaml")), ids=lambda file: file.name)
 def test_shipped_maps_validate(file: Path) -> None:
-    errors = [error.message for error in VALIDATOR.iter_errors(to_written_data(read_document(file)))]
+    errors = [error.message for error in VALIDATOR.iter_errors(read_document(file).data)]
     assert errors == []
 
 

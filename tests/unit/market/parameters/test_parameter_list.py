@@ -13,7 +13,6 @@ from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.answer.remarks import collect_assumptions
 from journeysim.journey.yaml.document import get_nested
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.market.parameters.presets import (
     PRESETS,
     default_behaviour,
@@ -115,7 +114,7 @@ def test_sources_are_read_from_end_of_line_comments(folder: Path) -> None:
 
 def test_resolved_scenario_keeps_inherited_sources(folder: Path) -> None:
     text = HEAD + "behaviour: {preset: evidence, set: {word_of_mouth.told_bad: 12}}\n"
-    resolved = parse_scenario(text, "s.yaml", folder).resolved
+    resolved = parse_scenario(text, "s.yaml", folder).settings
     again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
     sources = {parameter.path: parameter.source for parameter in collect_assumptions(again).parameters}
     assert sources["word_of_mouth.told_bad"] == "set in this scenario; 9.0 in the preset evidence"
@@ -139,4 +138,4 @@ def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     assert "service training teaches that a dissatisfied customer tells 8 to 10 people" in joined
     for path in leaves(default_behaviour().model_dump()):
         if path not in ("behaviour", "description", "preset", "known"):
-            assert any(line.startswith(to_current_path(path, "Behaviour") + " ") for line in lines), path
+            assert any(line.startswith(path + " ") for line in lines), path

@@ -12,7 +12,6 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.journey.yaml.document import get_nested
-from journeysim.journey.yaml.key_names import to_current_path
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import (
     PRESETS,
@@ -141,10 +140,10 @@ def test_resolved_scenario_includes_the_behaviour(folder: Path) -> None:
     again = parse_scenario(to_yaml(dict(scenario.settings)), "resolved.yaml", folder / "elsewhere")
     assert again.settings == scenario.settings
     assert [option.behaviour for option in again.options] == [option.behaviour for option in scenario.options]
-    assert compute_run_id(again.resolved, {}) == compute_run_id(scenario.settings, {})
+    assert compute_run_id(again.settings, {}) == compute_run_id(scenario.settings, {})
     assert scenario.settings["behaviour"]["word_of_mouth"]["told_good"] == 3
     plain = parse_scenario(HEAD, "s.yaml", folder)
-    assert compute_run_id(plain.resolved, {}) != compute_run_id(scenario.settings, {})
+    assert compute_run_id(plain.settings, {}) != compute_run_id(scenario.settings, {})
     assert Behaviour.model_validate(plain.settings["behaviour"]) == default_behaviour()
 
 
@@ -380,4 +379,4 @@ def test_schema_lists_parameter_paths() -> None:
     choice = build_scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
     assert choice["properties"]["word_of_mouth.told_bad"]["description"]
     parameters = list_parameters(default_behaviour(), with_unset=True)
-    assert list(choice["properties"]) == [to_current_path(each.path, "Behaviour") for each in parameters]
+    assert list(choice["properties"]) == [each.path for each in parameters]

@@ -42,4 +42,4 @@ def test_holidays_far_from_the_simulated_dates_do_not_matter(monkeypatch):
 
 def test_id_without_a_country_is_that_of_the_scenario():
     scenario = load()
-    assert identity.identify_run(scenario) == compute_run_id(scenario.resolved, scenario.files)
+    assert identity.identify_run(scenario) == compute_run_id(scenario.settings, scenario.files)

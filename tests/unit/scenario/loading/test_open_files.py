@@ -17,7 +17,7 @@ def test_an_open_file_finds_its_map_in_its_own_folder(tmp_path, mode):
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     (tmp_path / "asked.yaml").write_text(SCENARIO)
     with (tmp_path / "asked.yaml").open(**mode) as file:
-        assert load_scenario(file, seed=3).resolved == load_scenario(tmp_path / "asked.yaml", seed=3).resolved
+        assert load_scenario(file, seed=3).settings == load_scenario(tmp_path / "asked.yaml", seed=3).settings
 
 
 def test_a_stream_finds_its_map_in_the_working_directory(tmp_path, monkeypatch):

@@ -55,7 +55,7 @@ def test_invalid_grid_is_rejected(values):
 
 def test_other_lists_accept_iterables():
     scenario = what_if(BRANCH, remove=iter(["segments.old.margin_per_year"]), days=1)
-    assert scenario.resolved["remove"] == ["segments.old.margin_per_year"]
+    assert scenario.settings["remove"] == ["segments.old.margin_per_year"]
 
 
 def test_constructor_and_loader_build_same_map():
@@ -102,7 +102,7 @@ def test_dict_and_string_changes_give_same_scenario(tmp_path):
         load_scenario(SCENARIO | {"journey": load_journey(BRANCH)}, changes={COUNT: 3}),
         load_scenario(file).patched({COUNT: 2}).patched({COUNT: 3}),
     ):
-        assert scenario.resolved == expected.resolved
+        assert scenario.settings == expected.settings
 
 
 def test_patched_scenario_keeps_settings_and_leaves_original_unchanged():

@@ -22,7 +22,7 @@ def load(changes=None, **market):
 @pytest.mark.parametrize("key", ENTRIES)
 def test_entries_are_limited_in_every_option_but_not_in_saved_runs(key, monkeypatch, tmp_path):
     three = {f"No {number}": ENTRIES[key] for number in range(3)}
-    saved = format_saved_scenario(load(**{key: three}).resolved)
+    saved = format_saved_scenario(load(**{key: three}).settings)
     monkeypatch.setattr(markets, "MAX_PROGRAMMES_OR_EVENTS", 3)
     load(**{key: three})
     with pytest.raises(journeysim.InputError, match=f"{key} can have at most 3 entries, found 4"):

@@ -10,7 +10,7 @@ from itertools import groupby, pairwise
 from operator import attrgetter
 from typing import Any, Final, NamedTuple
 
-from journeysim.answer.decision.records import Finding, Key, KeyPath
+from journeysim.answer.decision.records import Finding, Key
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.servers import StaffGroup
@@ -83,7 +83,7 @@ def _find_rostered_group(path: str) -> str | None:
 
 def to_finding(setting: ChangedSetting) -> Finding:
     """Return the finding that states one setting."""
-    key, value = KeyPath(setting.path), setting.typed
+    key, value = setting.path, setting.typed
     target = {"to": to} if (to := setting.route_target) else {}
     if isinstance(value, dict) and list(value) == ["constant"]:
         value = value["constant"]

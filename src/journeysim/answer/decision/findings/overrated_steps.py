@@ -68,13 +68,12 @@ def _list_changed_steps(card: Scorecard, option: OptionResult) -> list[str]:
         visits = _count_visits(result)
         elsewhere = _count_visits(other)
         least = _MIN_USE * max(visits.values(), default=0.0)
-        app_channels = card.definitions[result.name].behaviour.encounters.app_channels
         found += [
             name
             for journey in card.definitions[result.name].branch_maps
             for name, point in journey.touchpoints.items()
             if visits.get(name, 0.0) > least and not elsewhere.get(name)
-            if _may_be_greeting(journey, point) and not is_self_service_channel(point.channel, app_channels)
+            if _may_be_greeting(journey, point) and not is_self_service_channel(point.channel)
         ]
     return found
 

@@ -1,6 +1,6 @@
 """Hints for unknown keys, which consult a table of synonyms before they compare spelling.
 
-Unlike the former names in `key_names`, a synonym is not accepted in a file.
+Unlike the former names in `migration.keys`, a synonym is not accepted in a file.
 """
 
 from __future__ import annotations
@@ -10,9 +10,9 @@ from functools import cache
 
 from journeysim.errors import find_closest_name, is_misspelling
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.key_names import FORMER_KEYS
 from journeysim.journey.yaml.keys import get_model_fields
 from journeysim.language import gettext_noop
+from journeysim.migration.keys import FORMER_KEYS
 
 EXIT_WORDS = ("exit", "end", "done", "finish", "out", "home", "none", "离开", "结束", "离店")
 """The words that users try for ``leave``."""
@@ -193,7 +193,7 @@ def _list_meanings() -> dict[tuple[str, str], None]:
             *(
                 (name, key)
                 for keys in FORMER_KEYS.values()
-                for key, former in keys.items()
+                for former, key in keys.items()
                 for name in (key, former)
             ),
         ]

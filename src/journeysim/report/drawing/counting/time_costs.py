@@ -55,8 +55,7 @@ def _measure_time(rows: pl.DataFrame, journey: Journey, rules: ExperienceRules) 
         for need, places in _find_counted_legs(journey, rules).items()
     )
     days = (pl.col("ended").dt.date() - pl.col("joined").dt.date()).dt.total_days()
-    channels = rules.encounters.app_channels
-    apps = [name for name, point in journey.touchpoints.items() if is_app_channel(point.channel, channels)]
+    apps = [name for name, point in journey.touchpoints.items() if is_app_channel(point.channel)]
     minutes = (pl.col("ended") - pl.col("started")).dt.total_seconds() / 60 * (IS_VISIT & place.is_in(apps))
     counted_share = (1 - waiting.own_work_free / minutes.sum().over(*_CASE, "contact")).fill_nan(0).clip(0)
     days_per_min = waiting.own_work * (1 - waiting.app_as_queue) / WORK_MIN_PER_DAY

@@ -80,7 +80,7 @@ def test_sketch_loads_but_does_not_run(steps):
 def test_research_does_not_change_the_run():
     noted = SHORT.replace("ticket: {}", "ticket: {thought: Where, pain_point: Signs, opportunity: Greeter}")
     assert (
-        len({compute_run_id(journeysim.what_if(parse_journey(text)).resolved, {}) for text in (noted, SHORT)})
+        len({compute_run_id(journeysim.what_if(parse_journey(text)).settings, {}) for text in (noted, SHORT)})
         == 1
     )
 
