@@ -70,7 +70,7 @@ def test_each_file_has_one_note(tmp_path):
 
 def test_a_lesson_has_a_note(tmp_path):
     (path := tmp_path / "ours.yaml").write_text(
-        f"lesson: Ours\nextends: {KEPT.parents[1]}/lessons/bad-month.yaml\nworlds: none\n"
+        f"lesson: Ours\nextends: {KEPT.parents[1]}/lessons/bad-month.yaml\nworlds: none\nthen: ours\n"
     )
     note = "some keys have new names: worlds is now parameter_sampling (on line 3)"
     assert list_notes(load_lesson(path).notes) == [("ours.yaml", note)]

@@ -50,8 +50,8 @@ def test_json_lists_parameters_and_option_changes(cli):
     document = json.loads(done.stdout)
     assert document["behaviour"] == "Rules of thumb"
     by_path = {constant["path"]: constant for constant in document["constants"]}
-    assert by_path["telling.told_bad"]["value"] == 12
-    assert by_path["telling.told_bad"]["source"].startswith("set by the scenario")
+    assert by_path["word_of_mouth.told_bad"]["value"] == 12
+    assert by_path["word_of_mouth.told_bad"]["source"].startswith("set by the scenario")
     assert document["options"] == [
         {
             "name": "[red]快",
@@ -65,12 +65,14 @@ def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     cli.write("s.yaml", market + "set: {behaviour.churn.annual_rate: 0.05, assumed: [arrivals]}\n")
     numbers = {number["path"]: number for number in json.loads(printed("s.yaml", "--json"))["worlds"]}
     entered = [path for path, number in numbers.items() if number["entered"]]
-    assert entered == ["leaving.per_year", "map.margin_per_year", "map.service"]
+    assert entered == ["churn.annual_rate", "map.margin_per_year", "map.service"]
     assert (
-        numbers["money.acquisition"]["low"],
-        numbers["money.acquisition"]["high"],
+        numbers["money.acquisition_cost_ratio"]["low"],
+        numbers["money.acquisition_cost_ratio"]["high"],
     ) == (2, 20)
-    assert numbers["money.acquisition"]["source"].startswith("TARP, according to secondary sources: 2 to 20")
+    assert numbers["money.acquisition_cost_ratio"]["source"].startswith(
+        "TARP, according to secondary sources: 2 to 20"
+    )
     text = printed("s.yaml")
     assert re.search(r"^churn\.annual_rate +your own value +CMA 2014", text, re.MULTILINE)
     assert re.search(r"^money\.acquisition_cost_ratio +2 to 20 +TARP", text, re.MULTILINE)
@@ -127,8 +129,8 @@ def test_saved_run_stores_the_complete_behaviour(cli, printed):
     (folder,) = (cli.folder / "runs").iterdir()
     kept = json.loads(printed(str(folder / "scenario.yaml"), "--json"))
     by_path = {constant["path"]: constant for constant in kept["constants"]}
-    assert by_path["telling.told_bad"]["value"] == 12
-    assert by_path["leaving.contagion"]["source"].endswith("(Nitzan & Libai 2011)")
+    assert by_path["word_of_mouth.told_bad"]["value"] == 12
+    assert by_path["churn.contagion"]["source"].endswith("(Nitzan & Libai 2011)")
     wrong = cli("run", "s.yaml", "--set", "behaviour.word_of_mouth.told_bat=12")
     assert wrong.returncode == 2
     assert (

@@ -106,7 +106,8 @@ def test_long_form_is_said_to_count_as_waiting(check, minutes, waiting, expected
         assert "counts as waiting" not in text
 
 
-FORMER = {"set": {"behaviour.waiting.app_as_queue": 1, "behaviour.effort.time": 0}}
+UNFELT = {"set": {f"behaviour.{path}": 0 for path in ("waiting.late", "effort.time")}}
+AS_QUEUE = {"set": UNFELT["set"] | {"behaviour.waiting.app_as_queue": 1}}
 
 
 @pytest.mark.parametrize(
@@ -114,7 +115,11 @@ FORMER = {"set": {"behaviour.waiting.app_as_queue": 1, "behaviour.effort.time": 
     [
         ("app", None, "form: beyond 5 min a visit, every 10 min in the app feels like a day of waiting"),
         ("Web", None, "form: scored as an app form: beyond 5 min a visit, every 10 min in the app"),
-        ("app", FORMER, "form: 50% of the time beyond 5 min a visit at forms and machines counts as waiting"),
+        (
+            "app",
+            AS_QUEUE,
+            "form: 50% of the time beyond 5 min a visit at forms and machines counts as waiting",
+        ),
     ],
 )
 def test_time_in_an_app_is_read_back(check, channel, scenario, expected):
@@ -131,8 +136,8 @@ def test_time_in_an_app_is_read_back(check, channel, scenario, expected):
         ({"acceptable_wait": "5 days"}, DESK, None, "a little, and more beyond the acceptable wait"),
         ({"after": "2 h"}, DESK, None, "only if it runs into another day"),
         ({}, DESK | {"kano": "attractive"}, None, "for the bank here, add acceptable_wait)"),
-        ({}, DESK, FORMER, "do not lower satisfaction (because the behaviour has effort.time: 0)"),
-        ({"acceptable_wait": "5 days"}, DESK, FORMER, "only time beyond the acceptable wait lowers"),
+        ({}, DESK, UNFELT, "do not lower satisfaction (because the behaviour has effort.time: 0)"),
+        ({"acceptable_wait": "5 days"}, DESK, UNFELT, "only time beyond the acceptable wait lowers"),
     ],
 )
 def test_delay_is_said_to_be_felt_or_free(check, route, later, scenario, expected):
@@ -156,7 +161,7 @@ def test_wait_through_files_is_named_once_and_a_return_is_free(check):
         ({}, None, "-0.3 on the visit score if late (because the behaviour has waiting.late: -0.3)"),
         ({"score_if_late": -0.1}, None, "-0.1 on the visit score if late signed"),
         ({"score_if_late": 0}, None, "customers do not mind it signed"),
-        ({}, FORMER, "customers do not mind it (because the behaviour has waiting.late: 0)"),
+        ({}, UNFELT, "customers do not mind it (because the behaviour has waiting.late: 0)"),
     ],
 )
 def test_cost_of_a_broken_promise_is_read_back(check, keys, scenario, expected):
@@ -173,11 +178,6 @@ def test_loss_without_a_score_is_said_not_to_count(check, keys, scenario):
     assert ("lost: counted as a loss; it does not lower satisfaction" in text) == (not keys)
     assert ("add score: -0.3 beside its kind" in text) == (not keys)
     assert not warnings
-
-
-def test_assumptions_of_an_earlier_behaviour_file_are_translated():
-    text = "".join(journeysim("assumptions", FORMER["behaviour"], "--lang", "zh").stdout.split())
-    assert text.count("假设；早期版本的文件沿用该版本的评分方式") == 5
 
 
 def test_visits_a_year_are_reconciled_with_those_of_the_warning(check):

@@ -43,7 +43,7 @@ ADDED_EFFECTS = (("word_of_mouth", "intensity"), ("churn", "contagion_strong"), 
 
 def is_former_value(path: str, value: object) -> bool:
     """Return whether a preset of an earlier release had this value."""
-    return value in chain.from_iterable(_FORMER_VALUES.get(path, {}).values())
+    return any(value in former for former in _FORMER_VALUES.get(path, {}).values())
 
 
 def find_outdated_defaults(

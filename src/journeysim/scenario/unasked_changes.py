@@ -37,7 +37,7 @@ class UnaskedChange:
     """The side effects of one line of an option."""
 
     option: str  # empty if the line applies to all options
-    path: str  # as the user wrote it
+    path: str
     effect: str  # a predicate for `translate_lazy`, such as "drops staff.tellers.cost_per_hour (25)"
     hint: str
     changes: Mapping[str, Any]  # the lines that do only what was meant

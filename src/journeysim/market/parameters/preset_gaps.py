@@ -125,7 +125,7 @@ def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
 
 def list_values(data: Mapping[str, Any], loc: Loc = ()) -> dict[str, Any]:
     """Return the values of a behaviour by their dotted paths."""
-    values = {}
+    values: dict[str, Any] = {}
     for key, value in data.items():
         inner = (*loc, key)
         values |= list_values(value, inner) if isinstance(value, dict) else {format_loc(inner): value}
