@@ -14,7 +14,7 @@ from journeysim.answer.replay import is_of_earlier_version
 from journeysim.answer.run_result import Run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.journey.yaml.key_names import to_former_data
+from journeysim.journey.yaml.document import Document, adopt_names
 from journeysim.migration.runs import migrate_comparison
 from journeysim.running.execution import Execution, choose_engine
 from journeysim.running.outcome import get_run_header
@@ -64,7 +64,7 @@ def simulate_variants(
                     rules=rules[variant.name],
                     limit=share,
                 )
-        changes = {each.name: to_former_data(each.written, "VariantFile") for each in scenario.variants}
+        changes = {each.name: each.written for each in scenario.variants}
         return VariantComparison(scenario.name, scenario.description, runs, changes, out, scenario)
 
     if execution.out is None:
@@ -100,6 +100,7 @@ def open_variants(
     first = next(iter(runs.values()))
     if not is_of_earlier_version(first):
         return VariantComparison(index.scenario, index.description, runs, changes, folder)
+    changes = {name: adopt_names(Document(each, ""), [], "VariantFile").data for name, each in changes.items()}
     stored = migrate_comparison(
         read_json_object(RunFolder(folder).result_path), get_run_header(first).results
     )

@@ -37,7 +37,7 @@ class UnaskedChange:
     """The side effects of one line of an option."""
 
     option: str  # empty if the line applies to all options
-    path: str  # as the user wrote it
+    path: str
     effect: str  # a predicate for `translate_lazy`, such as "drops staff.tellers.cost_per_hour (25)"
     hint: str
     changes: Mapping[str, Any]  # the lines that do only what was meant
@@ -233,7 +233,7 @@ def describe_overreach(option: str, written: Patch, found: Overreach) -> Unasked
         problem = lazy_format("option {} also {}", option, effect)
     path = "" if place.file == written.path else written.spell()  # an argument is its own place
     warning = Problem(place.file, place.line, place.column, path, problem, hint=hint)
-    return UnaskedChange(option, written.spell(), effect, hint, changes, tuple(removals), warning)
+    return UnaskedChange(option, written.path, effect, hint, changes, tuple(removals), warning)
 
 
 def join_effects(effects: Iterable[str]) -> str:
