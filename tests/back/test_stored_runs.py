@@ -224,3 +224,14 @@ def test_a_sign_that_meant_something_else_is_named():
 def test_rosters_come_with_a_warning_since_they_are_not_stored():
     with pytest.warns(InputWarning, match="an earlier version saved this run"):
         assert journeysim.open_run(find_run("a-desk-in-1-3")).rosters.height
+
+
+def test_stored_paths_have_the_current_names(tmp_path):
+    folder = copy_run("a-desk-in-1-3", tmp_path)
+    result = read_result(folder)
+    result["decision"]["caveats"] = [{"kind": "assumed", "key": "behaviour.leaving.per_year"}]
+    result["options"][1]["break_even"] = {"effects": [{"effect": "churn"}]}
+    (folder / "result.json").write_text(json.dumps(result))
+    document = journeysim.open_run(folder).document
+    assert document["decision"]["caveats"][0]["key"] == "behaviour.churn.annual_rate"
+    assert document["options"][1]["break_even"]["effects"] == [{"effect": "churn_factor"}]

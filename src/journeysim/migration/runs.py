@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 import polars as pl
 
+from journeysim.migration.keys import to_current_path
 from journeysim.migration.metrics import find_current_names
 
 Frame = TypeVar("Frame", pl.DataFrame, pl.LazyFrame)
@@ -21,6 +22,8 @@ _ADDED_STEP_COLUMNS = (
 _RECOMMENDATION_LISTS = ("sentences", "lines", "notes", "rows", "main_notes", "footer", "reasons")
 _CUSTOMER_PARTS = ("metrics", "by_segment", "by_month", "versus_baseline")
 """The parts of an option's result in which a market's metrics are about customers."""
+_SECTIONS_OF_PATHS = {"key": "Change", "effect": "Programme"}
+"""The keys of a result that hold the dotted path of a setting, and the section in which it starts."""
 _NODE_IDS_SINCE = 17
 _SOUND_BLAME_SINCE = 23
 _BARE_COUNT_SINCE = 26
@@ -71,7 +74,7 @@ def migrate_comparison(stored: Mapping[str, Any], results: int) -> dict[str, Any
 
 
 def _rename(data: Any, names: Mapping[str, str]) -> Any:
-    """Rename metrics in plain data: keys such as ``segment/young/METRIC``, and values of ``metric``."""
+    """Rename the metrics and settings in plain data, also in keys such as ``segment/young/METRIC``."""
     if isinstance(data, list):
         return [_rename(each, names) for each in data]
     if not isinstance(data, Mapping):
@@ -79,10 +82,16 @@ def _rename(data: Any, names: Mapping[str, str]) -> Any:
     renamed = {}
     for key, value in data.items():
         scope, slash, metric = key.rpartition("/")
-        is_metric = key == "metric" and isinstance(value, str)
-        new_value = names.get(value, value) if is_metric else _rename(value, names)
-        renamed[scope + slash + names.get(metric, metric)] = new_value
+        renamed[scope + slash + names.get(metric, metric)] = _rename_value(key, value, names)
     return renamed
+
+
+def _rename_value(key: str, value: Any, names: Mapping[str, str]) -> Any:
+    if not isinstance(value, str):
+        return _rename(value, names)
+    if key in _SECTIONS_OF_PATHS:
+        return to_current_path(value, _SECTIONS_OF_PATHS[key])
+    return names.get(value, value) if key == "metric" else value
 
 
 def list_reread_changes(scenario: Mapping[str, Any], results: int) -> Iterator[str]:
