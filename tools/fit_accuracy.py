@@ -41,7 +41,7 @@ def try_branch(trial: int) -> tuple[str, float]:
     first_tested = log["date"][0] + timedelta(weeks=WEEKS)
     with TemporaryDirectory() as folder:
         journey = fit_map(log.filter(pl.col("date") < first_tested), Path(folder, "branch.yaml"))
-        test = back_test(journey, log, None, Replay(first_tested))
+        test = back_test(journey, log, Replay(first_tested))
         return Verdict(test).verdict, predict_benefit(journey) / true_benefit - 1
 
 

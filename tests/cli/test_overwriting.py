@@ -52,8 +52,8 @@ def original(tmp_path_factory):
     journeysim.run(folder / "variants.yaml", jobs=1).save(folder / "compared")
     (folder / "later.csv").write_text("slot\n10:00\n10:30\n")  # newer than the runs' copies
     shutil.copytree(KEPT / "3/runs/what-a-wait-does-03bbb6a7", folder / "asked")
-    for name in ("log.csv", "new-arrivals.csv", "new-roster.csv"):
-        shutil.copy(KEPT / "2/records/tickets.csv", folder / name)
+    shutil.copy(KEPT / "2/records/tickets.csv", folder / "log.csv")
+    shutil.copytree(KEPT / "3/records-1.3", folder / "fitted")
     return folder
 
 
@@ -87,8 +87,7 @@ def read_files(folder):
         ("explore map.yaml -o booked.csv", INPUT),
         ("teach what-if.yaml -o booked.csv", INPUT),
         ("fit log.csv -o log.csv", INPUT),
-        ("fit new-arrivals.csv -o new.yaml", INPUT),
-        ("fit log.csv --roster new-roster.csv -o new.yaml", INPUT),
+        ("fit log.csv --roster fitted/my-branch-roster.csv -o fitted/my-branch.yaml", INPUT),
         ("animate map.yaml -o map.yaml", YAML),
         ("explore map.yaml -o other.YML", YAML),
         ("teach -o other.YML", YAML),

@@ -91,7 +91,7 @@ def reason(cause, number, folder):
             assert old in text
             text = text.replace(old, new)
         log = tickets(text, number)
-    verdict = Verdict(back_test(parse_journey(MAP), log, None, Replay(replications=20)))
+    verdict = Verdict(back_test(parse_journey(MAP), log, Replay(replications=20)))
     return verdict.cause or next(iter(verdict.test.usual.told), "")
 
 
@@ -105,7 +105,7 @@ def test_known_cause_is_diagnosed(cause, tmp_path):
 def test_three_days_are_inconclusive():
     log = tickets(MAP, 2)
     few = log.filter(pl.col("date") < pl.date(2027, 3, 4))
-    verdict = Verdict(back_test(parse_journey(MAP), few, None, Replay(replications=20)))
+    verdict = Verdict(back_test(parse_journey(MAP), few, Replay(replications=20)))
     assert verdict.wait.is_within
     assert verdict.sentence.startswith(
         "3 days are too few to tell whether the map is reliable enough for what-if analysis"
@@ -114,7 +114,7 @@ def test_three_days_are_inconclusive():
 
 @pytest.mark.slow
 def test_log_that_matches_the_map_has_no_diagnosis():
-    verdict = Verdict(back_test(parse_journey(MAP), tickets(MAP, 1), None, Replay(replications=20)))
+    verdict = Verdict(back_test(parse_journey(MAP), tickets(MAP, 1), Replay(replications=20)))
     assert verdict.verdict is MapFitness.FIT
     assert verdict.test.usual.told == ()
 

@@ -54,6 +54,7 @@ from journeysim.scenario.questions.measures import RecordQuestion
 from journeysim.scenario.scenario import Option
 from journeysim.tables.csv_files import write_csv
 from journeysim.tables.parquet_files import KeepPart, keep_parts_beside, stream_parquet
+from journeysim.utils.default_outputs import claim_output
 from journeysim.utils.files import make_folder, replace_atomically
 from journeysim.utils.overwriting import check_output
 
@@ -101,7 +102,7 @@ def export(
     run : the run to export. Event logs and the steps and visits tables require a run with saved steps.
     to : the format, one of `FORMATS`.
     path : the output file. By default, the file is named after its content and written to ``exports`` in the
-        run's folder.
+        run's folder, with a number if that name holds anything but an unedited export.
     table : for CSV and Parquet, one of `TABLES`, or a question as in `Run.table`. The default is the steps
         or, for a run with variants, the table that compares the variants.
     option : the option to export. The default is all in a table, and the baseline in a log, journey or
@@ -127,7 +128,22 @@ def export(
     check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
     usual = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
     name = usual if table is None else table
-    file = _choose_export_path(run, to, path, name)
+    if path is not None:
+        return _write_export(run, to, Path(path), name, option, replication, excel=excel)
+    with claim_output(_name_export(run, to, name)) as file:
+        return _write_export(run, to, file, name, option, replication, excel=excel)
+
+
+def _write_export(
+    run: Run | VariantComparison,
+    to: str,
+    file: Path,
+    name: str,
+    option: str | None,
+    replication: int | None,
+    *,
+    excel: bool,
+) -> Path:
     check_output(file, list_input_files(run))
     if to in ("csv", "parquet"):
         # Stream the table, so that it can be larger than the available memory.
@@ -202,9 +218,7 @@ def _write_atomically(file: Path, write: Callable[[Path], object]) -> Path:
     return file
 
 
-def _choose_export_path(run: Run | VariantComparison, to: str, path: str | Path | None, table: str) -> Path:
-    if path is not None:
-        return Path(path)
+def _name_export(run: Run | VariantComparison, to: str, table: str) -> Path:
     if run.folder is None:
         raise JourneySimError("path: required for a run that is not saved in a folder")
     stem = (

@@ -26,13 +26,12 @@ from journeysim.calibration.maps.bank_folder import (
     GENERATED_DIR,
     RECORDS_DIR,
     BankSettings,
-    find_obsolete_maps,
     find_unmatched_wages,
-    get_map_path,
     list_exports,
     load_bank_settings,
     lock_bank_folder,
 )
+from journeysim.calibration.maps.map_paths import find_obsolete_maps, get_default_map_path, get_map_path
 from journeysim.calibration.maps.merge_edits import MapMerge
 from journeysim.calibration.validation.backtest import BackTest, Replay
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS, CleanedRecords, LogKind
@@ -48,6 +47,7 @@ from journeysim.journey.schema.limitations import Limitation
 from journeysim.journey.yaml.inner_map import read_map_data
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
+from journeysim.migration.earlier_outputs import holds_month_summary
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
 from journeysim.review.month_causes import CauseKind, ReviewMonth, to_minute_columns
 from journeysim.review.other_branches import (
@@ -64,7 +64,8 @@ from journeysim.tables.column_names import CUSTOM_NAMES_FILE
 from journeysim.tables.logs.branches import BranchRows, split_by_branch
 from journeysim.tables.logs.cleaning import QualityFinding
 from journeysim.tables.parquet_files import stream_parquet
-from journeysim.utils.files import read_json_object, to_yaml, write_json
+from journeysim.utils.default_outputs import find_output, note_free_name, send_notes_to, write_output
+from journeysim.utils.files import encode_json, read_json_object, to_yaml
 from journeysim.utils.text_tables import DataTable
 
 T = TypeVar("T")
@@ -138,6 +139,7 @@ class BranchMonth:
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
     quality: tuple[QualityFinding, ...] = ()  # data quality rules that changed or dropped rows
     has_speed_up: bool = False  # whether its staff work faster when the queue is long
+    notes: tuple[str, ...] = ()  # on the files that were written under free names
 
     @property
     def supports_staffing_forecast(self) -> bool:
@@ -208,8 +210,11 @@ def review_branch_month(
         name, path, count_customers_by_date(records), figures, before, diagnosis, changes=changes
     )
     verdict, tested = _validate_existing_map(path, records)
+    notes: list[str] = []
     try:
-        maps = maps_from_log(records, path, name=name, language=language, tested=tested)
+        with send_notes_to(notes.append):  # a worker process cannot tell the user
+            maps = maps_from_log(records, path, name=name, language=language, tested=tested)
+            note_free_name(get_default_map_path(path.parent, name), path)
     except InputError as error:
         return replace(branch, verdict=verdict, problem=error.problems[0].sentence)
     dates = maps.fit.dates[0], maps.fit.dates[-1]
@@ -228,6 +233,7 @@ def review_branch_month(
         limitations=tuple(maps.fit.limitations),
         quality=(*maps.quality, *([outside] if outside.rows else [])),
         has_speed_up=bool(maps.fit.queue_rules.speed_ups),
+        notes=tuple(notes),
     )
 
 
@@ -573,7 +579,7 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
             texts[language] = asdict(build_summary())
         if figures := texts[language]["figures"]:
             figures["title"] = figures["caption"]  # its name before version 0.8
-    since = read_json_object(_get_month_path(month.folder)).get(_SINCE_KEY, {})
+    since = _read_month(month.folder).get(_SINCE_KEY, {})
     if month.month is not None:
         lasting = {
             branch.name: max(days).isoformat()
@@ -581,7 +587,9 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
             if branch.diagnosis is not None and (days := branch.diagnosis.ongoing_cause_dates)
         }
         since = {**since, month.month.first.isoformat(): lasting}
-    write_json(_get_month_path(month.folder), {**texts, _SINCE_KEY: since})
+    write_output(
+        _get_month_path(month.folder), encode_json({**texts, _SINCE_KEY: since}), holds_month_summary
+    )
 
 
 def load_change_dates(bank: Path, before: date) -> dict[str, date]:
@@ -590,7 +598,7 @@ def load_change_dates(bank: Path, before: date) -> dict[str, date]:
     Only lasting changes that were reported before the given month count.
     """
     since: dict[str, date] = {}
-    for first, branches in sorted(read_json_object(_get_month_path(bank)).get(_SINCE_KEY, {}).items()):
+    for first, branches in sorted(_read_month(bank).get(_SINCE_KEY, {}).items()):
         if date.fromisoformat(first) < before:
             since |= {name: date.fromisoformat(day) for name, day in branches.items()}
     return since
@@ -607,7 +615,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         No summary has been saved, or the file cannot be read.
     """
     try:
-        saved = read_json_object(_get_month_path(bank))[get_language()]
+        saved = _read_month(bank)[get_language()]
         if figures := saved.get("figures"):
             figures.setdefault("caption", figures.get("title"))  # its name before version 0.8
         return TypeAdapter(MonthSummary).validate_python(saved)
@@ -629,6 +637,10 @@ def load_change_messages(bank: Path) -> tuple[str, ...]:
         *month.reasons,
         *(text for part in month.sections if part.kind == "changed" for text in part.texts),
     )
+
+
+def _read_month(bank: Path) -> dict[str, Any]:
+    return read_json_object(find_output(_get_month_path(bank)))
 
 
 def _get_month_path(bank: Path) -> Path:

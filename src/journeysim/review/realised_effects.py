@@ -47,9 +47,11 @@ from journeysim.journey.yaml.reader import read_document
 from journeysim.language import lazy_format
 from journeysim.market.money import compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.migration.earlier_outputs import holds_forecasts
 from journeysim.scenario.loading.scenario_loader import ALL_BRANCHES, load_scenario
 from journeysim.scenario.options.building import load_map
-from journeysim.utils.files import make_folder, read_json_object, write_json
+from journeysim.utils.default_outputs import find_output, write_output
+from journeysim.utils.files import encode_json, make_folder, read_json_object
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 
@@ -108,9 +110,8 @@ def save_forecasts(run: Run, question: Path) -> None:
     }
     if forecasts:
         make_folder(_get_forecast_path(question).parent)
-        write_json(
-            _get_forecast_path(question), {"promises": [asdict(forecast) for forecast in forecasts.values()]}
-        )
+        content = encode_json({"promises": [asdict(forecast) for forecast in forecasts.values()]})
+        write_output(_get_forecast_path(question), content, holds_forecasts)
 
 
 def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
@@ -153,7 +154,7 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
 def load_forecasts(question: Path) -> list[OptionForecast]:
     """Load a scenario's saved forecasts, or return an empty list if the file is missing or invalid."""
     try:
-        document = read_json_object(_get_forecast_path(question))
+        document = read_json_object(find_output(_get_forecast_path(question)))
         return [OptionForecast(**forecast) for forecast in document["promises"]]
     except (ValueError, KeyError, TypeError):
         return []

@@ -33,6 +33,7 @@ from journeysim.roster.map_file import list_scenario_edits, write_shifts
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
 from journeysim.scenario.loading.scenario_loader import is_scenario
 from journeysim.scenario.scenario import Scenario
+from journeysim.utils.default_outputs import find_output
 from journeysim.utils.quantities import format_duration, format_percent_floor
 from journeysim.utils.text_tables import DataTable, format_labelled, measure_display_width
 from journeysim.utils.units import format_time
@@ -136,7 +137,7 @@ def _list_output_files(staffing: Staffing) -> Iterator[str]:
         page = _("printable roster: {file}")
         if staffing.before is not None:
             page = _("printable roster, with each change highlighted: {file}")
-        yield page.format(file=folder / ROSTER_PAGE)
+        yield page.format(file=find_output(folder / ROSTER_PAGE))
     yield format_report_hint(folder)
 
 

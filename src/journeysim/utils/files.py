@@ -141,9 +141,22 @@ def read_json_object(path: Path) -> dict[str, Any]:
     return content if isinstance(content, dict) else {}
 
 
+def read_text_leniently(path: Path) -> str:
+    """Return the text of a file in any encoding, or an empty string if there is no readable file."""
+    with contextlib.suppress(OSError):
+        if path.is_file():
+            return path.read_text(encoding="utf-8-sig", errors="replace")
+    return ""
+
+
+def encode_json(content: Any) -> bytes:
+    """Return plain data as the content of a JSON file."""
+    return f"{format_json(content)}\n".encode()
+
+
 def write_json(path: Path, content: Any) -> None:
     """Write plain data to a JSON file atomically; see `write_atomically`."""
-    write_atomically(path, f"{format_json(content)}\n".encode())
+    write_atomically(path, encode_json(content))
 
 
 def make_folder(path: Path) -> None:

@@ -8,10 +8,8 @@ the inputs. A Python call that writes has no such job, and passes the inputs of 
 from __future__ import annotations
 
 import codecs
-import hashlib
 import os
 import re
-import zlib
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
@@ -35,7 +33,6 @@ _RESERVED_IN_RUN = (
 )
 """The names that a run would take for its own files, even if it has none of that name yet."""
 _STORED_IN_RUN = ("chunks/*", "files/*", "tables/*.parquet", "questions/*.json")
-_PNG_START, _PNG_END = b"\x89PNG", b"\0\0\0\0IEND\xaeB`\x82"
 
 
 @dataclass
@@ -95,30 +92,6 @@ def check_edit(path: Path, inputs: Iterable[Path] = ()) -> None:
             hint = "use a file outside the run's folder"
             raise InputError.at(str(path), "a saved run needs this file as it is", hint=hint)
     _refuse_inputs(path, inputs)
-
-
-def sign_image(image: bytes) -> bytes:
-    """Return a PNG or SVG image with a comment that holds its checksum, which `is_signed_image` looks for."""
-    comment = b"journeysim " + hashlib.sha256(image).hexdigest().encode()
-    if not image.startswith(_PNG_START):
-        return image + b"<!-- " + comment + b" -->\n"
-    text = b"Comment\0" + comment
-    chunk = len(text).to_bytes(4) + b"tEXt" + text + zlib.crc32(b"tEXt" + text).to_bytes(4)
-    return image.removesuffix(_PNG_END) + chunk + _PNG_END
-
-
-def is_signed_image(path: Path) -> bool:
-    """Return whether a file came from `sign_image` and was not edited since, so that it may be replaced."""
-    try:
-        if path.is_symlink() or not path.is_file():
-            return False
-        content = path.read_bytes()
-    except OSError:
-        return False
-    if content.startswith(_PNG_START):
-        before_chunk = content.rpartition(b"tEXt")[0][:-4]  # its length precedes its type
-        return content == sign_image(before_chunk + _PNG_END)
-    return content == sign_image(content.rpartition(b"<!--")[0])
 
 
 def _refuse_inputs(output: Path, inputs: Iterable[Path]) -> None:

@@ -6,11 +6,9 @@ import os
 import re
 from collections.abc import Mapping
 from copy import deepcopy
-from itertools import count
 from pathlib import Path
 from textwrap import fill
 from typing import TYPE_CHECKING, Any
-from zlib import crc32
 
 import numpy as np
 
@@ -20,7 +18,7 @@ from journeysim.journey.yaml.document import WriterVersion
 from journeysim.journey.yaml.editor import set_line
 from journeysim.journey.yaml.reader import parse_document, read_document
 from journeysim.journey.yaml.scalars import sanitise_name
-from journeysim.journey.yaml.spelling import choose_like, respell_text
+from journeysim.journey.yaml.spelling import respell_text
 from journeysim.language import Language, lazy_format, translate_lazy, use_language
 from journeysim.market.parameters.presets import (
     CALIBRATED_PRESET_LABEL,
@@ -35,12 +33,14 @@ from journeysim.scenario.options.building import load_map
 from journeysim.scenario.resolved import RESULTS
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.tables.labels import fold_label
+from journeysim.utils.default_outputs import claim_output, find_output, write_output
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.overwriting import check_edit
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit
 
+DEFAULT_BEHAVIOUR = Path("behaviour.yaml")
 _NEW_FILE_HEADER = f"""\
 # Parameters fitted to your bank's own data. All others come from the preset; see `journeysim assumptions`.
 behaviour: {CALIBRATED_PRESET_LABEL}
@@ -68,27 +68,49 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     InputError
         The existing file is not a behaviour, or its layout cannot be edited. The file is left unchanged.
     """
-    check_edit(path)
-    if path.exists():
-        text = load_behaviour_document(read_document(path), path).text
-    else:
-        text = WriterVersion.here(RESULTS).signed(_NEW_FILE_HEADER)
+    return save_behaviour(fit, path, path)[1]
+
+
+def find_behaviour(named: Path | None, default: Path) -> Path | None:
+    """Return the existing behaviour file whose other parameters a fit keeps, if there is one."""
+    if named is not None:
+        return named if named.exists() else None
+    path = find_output(default)
     try:
-        # Edit under the current names, and then restore the file's own spelling.
-        spelling = choose_like(parse_document(text, str(path)))
+        load_behaviour_document(read_document(path), path)
+    except InputError:
+        return None
+    return path
+
+
+def save_behaviour(fit: CustomerFit, named: Path | None, default: Path) -> tuple[Path, LoadedBehaviour]:
+    """Do as `write_behaviour` does, by default under a name that holds nothing else, and return the path too."""
+    with claim_output(default, named) as path:
+        check_edit(path)
+        write_atomically(path, _add_estimates(fit, find_behaviour(named, default), path).encode())
+    return path, load_behaviour_document(read_document(path), path)
+
+
+def _add_estimates(fit: CustomerFit, earlier: Path | None, path: Path) -> str:
+    """Return the text for ``path``: that of an earlier behaviour file or a new one, with the estimates."""
+    if earlier is None:
+        text = WriterVersion.here(RESULTS).signed(_NEW_FILE_HEADER)
+    else:
+        text = load_behaviour_document(read_document(earlier), earlier).text
+    try:
         text = respell_text(text)
         for parameter in fit.found:
             section, key = parameter.key.split(".")
             value = parameter.value if isinstance(parameter.value, str) else f"{parameter.value:g}"
             text = set_line(text, key, f"{f'  {key}: {value}':<33} # {parameter.source}", section)
             parse_document(text, str(path))
-        text = respell_text(text, spelling)
         load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
         hint = "put each parameter on its own line, or choose another file"
-        raise InputError.at(str(path), "the estimates cannot be added to this file", "", hint) from error
-    write_atomically(path, text.encode())
-    return load_behaviour_document(read_document(path), path)
+        raise InputError.at(
+            str(earlier or path), "the estimates cannot be added to this file", "", hint
+        ) from error
+    return text
 
 
 def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
@@ -102,25 +124,12 @@ def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
         + to_yaml(_build_scenario(fit, behaviour))
     )
     text = re.sub(r"(?:\n  - \d+)+", lambda tenures: _to_flow_list(tenures[0].split()[1::2]), text)
-    suffixes = (f"-{n}" if n > 1 else "" for n in count(1))
-    paths = (behaviour.with_name(f"{behaviour.stem}-scenario{suffix}.yaml") for suffix in suffixes)
-    path = next(path for path in paths if not path.exists() or _is_unedited(path))
-    write_atomically(path, text.encode() + _sign(text.encode()))
-    return path
+    return write_output(behaviour.with_name(f"{behaviour.stem}-scenario.yaml"), text.encode())
 
 
 def _to_flow_list(items: list[str]) -> str:
     """Return a long YAML list on a few lines instead of one line per item."""
     return "\n" + fill(f"[{', '.join(items)}]", 100, initial_indent="    ", subsequent_indent="    ")
-
-
-def _sign(content: bytes) -> bytes:
-    return f"# Checksum {crc32(content):08x}: once you edit this file, fit-churn leaves it alone.\n".encode()
-
-
-def _is_unedited(path: Path) -> bool:
-    *lines, last = (path.is_file() and path.read_bytes().splitlines(keepends=True)) or [b""]
-    return last == _sign(b"".join(lines))
 
 
 def _build_scenario(fit: CustomerFit, behaviour: Path) -> dict[str, Any]:

@@ -27,7 +27,7 @@ from journeysim.calibration.estimation.likelihoods import (
 )
 from journeysim.calibration.estimation.limitations import find_limitations
 from journeysim.calibration.estimation.no_shows import bound_no_show_waits
-from journeysim.calibration.estimation.presence import Presence, Rule, infer_presence
+from journeysim.calibration.estimation.presence import Presence, infer_presence
 from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.estimation.routes import (
     BalkingFit,
@@ -133,19 +133,9 @@ class BranchFit:
         """The names of all queues in the branch, ordered by service point."""
         return tuple(dict.fromkeys(place.line for place in self.places.values() if place.line is not None))
 
-    @property
-    def rule(self) -> Rule | None:
-        """An obsolete setting for how staffing is inferred, kept for backward compatibility.
-
-        It can be passed as the ``rule`` argument of `back_test`, which ignores it. The value is None if the
-        records say who was on duty.
-        """
-        return Rule.WAITING if self.told_by_services else None
-
 
 def fit_branch(
     tickets: pl.DataFrame,
-    rule: object = None,  # noqa: ARG001
     *,
     by_speed: bool = False,
     returning: Sequence[RecurringDays] | None = None,
@@ -158,7 +148,6 @@ def fit_branch(
     ----------
     tickets : one row per customer, as returned by `read_log`, or one row per step, as returned by
         `read_own_steps`.
-    rule : ignored, and accepted for backward compatibility; see `Rule`.
     by_speed : whether to put significantly slower staff into separate groups.
     returning, country : see ``recurring`` and ``country`` in `fit_arrivals`.
     queue_rules : the calling ratios, no-show times and speed-ups to assume. If None, they are detected.

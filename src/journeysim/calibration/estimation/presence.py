@@ -6,7 +6,6 @@ import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from enum import Enum
 
 import numpy as np
 import polars as pl
@@ -48,16 +47,6 @@ _MAX_HEADCOUNT_ERROR = 0.6
 """Largest error in the headcount, at any one time, before a typical roster changes."""
 _MAX_CARRIED_ERROR = 1.5
 """Largest accumulated error, in staff half hours, before a typical roster changes."""
-
-
-class Rule(Enum):
-    """Obsolete methods of inferring staffing from a log, kept for backward compatibility.
-
-    The values are still accepted but have no effect.
-    """
-
-    WAITING = "while somebody waits, everybody is busy"
-    GAPS = "a gap of up to half an hour is presence, unless passed over or somebody waits"
 
 
 @dataclass(frozen=True)

@@ -10,8 +10,7 @@ import contextlib
 import getpass
 import platform
 import re
-import zlib
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Annotated
 
@@ -24,16 +23,9 @@ from journeysim.journey.yaml.reader import read_document
 from journeysim.journey.yaml.scalars import PositiveDuration, StrictModel
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables.column_names import CUSTOM_NAMES_FILE
-from journeysim.tables.logs.branches import make_branch_key
 from journeysim.utils.files import make_folder, make_write_error, write_atomically
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
-_RESERVED_FILES = (SETTINGS_FILE, CUSTOM_NAMES_FILE, "behaviour.yaml")
-"""YAML file names in a bank folder that the program uses itself, in lower case to match branch keys."""
-_WINDOWS_DEVICE = re.compile(r"con|prn|aux|nul|(com|lpt)[0-9¹²³]")
-"""File names that Windows reserves for devices, whatever the extension."""
-_MAX_STEM_BYTES = 120
-"""Maximum length of a map's file stem. File systems allow 255 bytes, and generated files add suffixes."""
 
 
 def is_bank_folder(folder: Path) -> bool:
@@ -49,25 +41,7 @@ def get_generated_folder(path: Path) -> Path:
     return path.parent / GENERATED_DIR if is_bank_folder(path.parent) else path.parent
 
 
-def get_map_path(bank: Path, branch: str) -> Path:
-    """Return the path of a branch's journey map, avoiding reserved file names.
-
-    An unusable name gets a suffix after two hyphens, which `make_branch_key` never produces. A map that
-    already exists under the plain name is not renamed.
-    """
-    key = make_branch_key(branch)
-    plain = bank / f"{key}.yaml"
-    if len(key.encode()) > _MAX_STEM_BYTES:
-        start = key.encode()[:_MAX_STEM_BYTES].decode(errors="ignore").rstrip("-")
-        safe = f"{start}--{zlib.crc32(key.encode()):08x}"
-    elif not key or plain.name in _RESERVED_FILES or _WINDOWS_DEVICE.fullmatch(key):
-        safe = f"{key or 'unnamed'}--branch"
-    else:
-        return plain
-    return plain if _is_map_file(plain) else bank / f"{safe}.yaml"
-
-
-def _is_map_file(path: Path) -> bool:
+def is_map_file(path: Path) -> bool:
     """Return whether a file is a journey map, valid or not."""
     try:
         return path.is_file() and re.search(rb"(?m)^touchpoints *:", path.read_bytes()) is not None
@@ -130,7 +104,7 @@ def load_bank_settings(bank: Path) -> BankSettings:
         The file is invalid.
     """
     path = bank / SETTINGS_FILE
-    if not path.is_file() or not path.read_bytes().strip() or _is_map_file(path):
+    if not path.is_file() or not path.read_bytes().strip() or is_map_file(path):
         return BankSettings()
     document = read_document(path)
     try:
@@ -151,22 +125,6 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
         if unknown and groups
         else {}
     )
-
-
-def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
-    """Warn about duplicate journey maps that are left over after a branch relocated.
-
-    Such maps were fitted before the move was declared.
-
-    The warnings are returned by file name.
-    """
-    replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
-    text = gettext_noop(
-        "this branch now uses the map {}: copy your manual edits into that map, then delete this one"
-    )
-    return {
-        path.name: lazy_format(text, other.name) for path, other in replacements.items() if path.is_file()
-    }
 
 
 @contextlib.contextmanager

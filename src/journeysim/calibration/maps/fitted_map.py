@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 
 import polars as pl
 
@@ -47,10 +47,9 @@ from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekd
 from journeysim.journey.schema.limitations import LIMITATION_TEXTS
 from journeysim.journey.yaml.editor import MapEntry, format_map, format_yaml_key, make_entry, set_line
 from journeysim.journey.yaml.inner_map import extract_map, replace_map
-from journeysim.journey.yaml.key_names import look_up_key
 from journeysim.journey.yaml.reader import parse_leniently
 from journeysim.journey.yaml.scalars import TRUST_TEXTS, Trust
-from journeysim.journey.yaml.spelling import choose_like
+from journeysim.journey.yaml.spelling import respell_text
 from journeysim.language import (
     Language,
     MapLanguage,
@@ -62,6 +61,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.tables.csv_files import write_csv
+from journeysim.utils.default_outputs import claim_output
 from journeysim.utils.files import make_folder, write_atomically
 from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import FloatArray, format_time
@@ -90,7 +90,7 @@ def write_map(
 
     Parameters
     ----------
-    path : the map file. Data files are written next to it.
+    path : the map file. Data files are written next to it, under names that hold nothing else.
     sources : names of the logs.
     recorded : the customers (see `to_steps`) and the staff on duty on the recorded days. If None, the map has
         only a typical day.
@@ -108,18 +108,25 @@ def write_map(
     with use_language(language):
         folder, stem = path.parent, stem or path.stem
         make_folder((folder / stem).parent)
+        files: dict[str, str] = {}
+
+        def write_table(what: str, table: pl.DataFrame, **options: Any) -> None:
+            with claim_output(folder / f"{stem}-{what}.csv") as file:
+                write_csv(file, table, **options)
+            files[what] = Path(stem).with_name(file.name).as_posix()
+
         if curves := _collect_patience_curves(fit):
-            write_csv(folder / f"{stem}-patience.csv", pl.DataFrame(curves), float_precision=1)
+            write_table("patience", pl.DataFrame(curves), float_precision=1)
         if recorded is not None:
             tickets, presence = recorded
             customers = build_customer_table(tickets, fit, list_service_columns(fit, find_reachable(fit)))
-            write_csv(folder / f"{stem}-arrivals.csv", customers)
+            write_table("arrivals", customers)
             roster = split_map_presence(fit, presence).within(fit.days.hours).table(fit.days.hours)
-            write_csv(folder / f"{stem}-roster.csv", roster, time_format="%H:%M")
+            write_table("roster", roster, time_format="%H:%M")
         if name is None:
             name = Path(stem).name.replace("-", " ").replace("_", " ").capitalize()
             name = _(name) if name == _DEFAULT_NAME else name
-        text = MapRenderer(fit, name, sources, stem, recorded is not None, trust, rating)
+        text = MapRenderer(fit, name, sources, files, recorded is not None, trust, rating)
         write_atomically(path, str(text).encode())
         return path
 
@@ -136,10 +143,8 @@ def write_trust(path: Path, trust: Trust) -> None:
     """
     check_edit(path)
     whole = path.read_bytes().decode("utf-8-sig")
-    text = extract_map(whole)
-    key = choose_like(parse_leniently(text, str(path))[0])(
-        ("validation_status",), look_up_key("Journey", "validation_status")
-    )
+    text = respell_text(extract_map(whole))
+    key = "validation_status"
     (written,) = _build_header_entry(key, trust, _(TRUST_TEXTS[trust])).format_lines()
     new = set_line(text, key, written)
     document, problems = parse_leniently(new, str(path))
@@ -160,7 +165,7 @@ class MapRenderer:
     fit: BranchFit
     name: str  # name of the branch
     sources: Sequence[str]  # names of the logs
-    stem: str  # prefix of the data file names
+    files: Mapping[str, str]  # the name of each data file, by its content
     has_recorded_days: bool  # whether the map holds the recorded days as well as the typical day
     validation_status: Trust | None
     observed_satisfaction: IntervalEstimate | None
@@ -186,7 +191,7 @@ class MapRenderer:
 
     def _format_file_name(self, what: str) -> str:
         """Return the name of a data file that a journey map refers to, quoted for YAML."""
-        return format_yaml_key(f"{self.stem}-{what}.csv")
+        return format_yaml_key(self.files[what])
 
     def _format_assumption(self, sentence: str) -> list[str]:
         return [f"# {format_assumption(sentence)}"]

@@ -38,9 +38,11 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import has_recorded_days, use_recorded_days
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import lazy_format
+from journeysim.migration.earlier_outputs import holds_verdicts
 from journeysim.scenario.options.building import load_map
 from journeysim.tables.cell_dates import DateOrder
-from journeysim.utils.files import write_json
+from journeysim.utils.default_outputs import find_output, write_output
+from journeysim.utils.files import encode_json, write_json
 
 _COMPARED_ARRIVALS = 10
 
@@ -82,12 +84,30 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
     InputError
         The file exists but does not contain verdicts.
     """
+    saved = _add_verdict(verdict, path if path.exists() else None)
+    write_json(path, {"months": saved})
+    return saved
+
+
+def extend_verdicts(verdict: AnyVerdict, default: Path) -> list[dict[str, Any]]:
+    """Do as `kept_verdicts` does, for a file whose name the user did not give."""
+    earlier = find_output(default)
+    try:
+        saved = _add_verdict(verdict, earlier if earlier.is_file() else None)
+    except InputError:  # the file is something else, and stays
+        saved = _add_verdict(verdict, None)
+    write_output(default, encode_json({"months": saved}), holds_verdicts)
+    return saved
+
+
+def _add_verdict(verdict: AnyVerdict, path: Path | None) -> list[dict[str, Any]]:
+    """Return the verdicts in a file, if any, with a new one in place of those on the same days."""
     document = verdict.document
     names = ("from", "until", "fit_for", "verdict", "sentence", *verdict.measures)
     saved: list[dict[str, Any]] = [{name: document[name] for name in names if name in document}]
     if verdict.fits() is None:
         saved[0].setdefault("verdict", str(MapFitness.TOO_FEW))
-    if path.exists():
+    if path is not None:
         try:
             months = json.loads(path.read_text(encoding="utf-8"))["months"]
             saved += [
@@ -100,9 +120,7 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
             raise InputError.at(
                 str(path), "this file does not contain earlier validation results", "", hint
             ) from None
-    saved.sort(key=lambda month: str(month["from"]))
-    write_json(path, {"months": saved})
-    return saved
+    return sorted(saved, key=lambda month: str(month["from"]))
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
@@ -223,7 +241,7 @@ def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> B
         return backtest_cases(journey, records.rows, replay)
     if records.kind is LogKind.DISPLAYS:
         return backtest_displays(journey, records.rows, replay)
-    return back_test(journey, records.rows, None, replay)
+    return back_test(journey, records.rows, replay)
 
 
 _MAX_TRAINING_DAYS = 250

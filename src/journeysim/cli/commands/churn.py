@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
@@ -26,8 +26,11 @@ def fit_churn(
         ),
     ],
     output: Annotated[
-        Path, make_output_option(metavar="FILE", help="The behaviour file to write or update.")
-    ] = Path("behaviour.yaml"),
+        Path | None,
+        make_output_option(
+            metavar="FILE", help="The behaviour file to write or update; default: behaviour.yaml."
+        ),
+    ] = None,
     tickets: Annotated[
         list[Path] | None,
         typer.Option(
@@ -92,10 +95,45 @@ def fit_churn(
     lang: LanguageOption = None,  # noqa: ARG001 (the language is chosen before the command runs)
 ) -> None:
     """Estimate churn from a bank's own tables of customers."""
+    estimate_churn(
+        customers,
+        output,
+        Path(),
+        tickets=tickets,
+        map_=map_,
+        figure=figure,
+        column=column,
+        json_=json_,
+        period=period,
+        values=values,
+        measure=measure,
+        since=since,
+        until=until,
+        date_order=date_order,
+    )
+
+
+def estimate_churn(
+    customers: list[Path],
+    named: Path | None,
+    folder: Path,
+    *,
+    tickets: list[Path] | None = None,
+    map_: str | None = None,
+    figure: Path | None = None,
+    column: list[str] | None = None,
+    json_: bool = False,
+    **reading: Any,
+) -> None:
+    """Do the work of ``fit-churn``, for the behaviour file that the user named or else one in a folder."""
     from journeysim import calibration
+    from journeysim.calibration.churn.fitted_files import DEFAULT_BEHAVIOUR, find_behaviour, save_behaviour
     from journeysim.market.parameters.presets import DEFAULT_PRESET
+    from journeysim.utils.default_outputs import choose_output
     from journeysim.utils.files import check_editable_file, check_writable_file
 
+    default = folder / DEFAULT_BEHAVIOUR
+    output = named or choose_output(default)
     check_editable_file(output, [*customers, *(tickets or ())])
     if output.suffix not in (".yaml", ".yml"):
         raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
@@ -109,18 +147,13 @@ def fit_churn(
         customers,
         tickets=tickets or None,
         map=map_,
-        behaviour=output if output.is_file() else DEFAULT_PRESET,
+        behaviour=find_behaviour(named, default) or DEFAULT_PRESET,
         columns={role: name for role, _sign, name in pairs},
-        period=period,
-        values=values,
-        measure=measure,
-        since=since,
-        until=until,
-        date_order=date_order,
+        **reading,
     )
     if figure is not None:
         report.save_figure(report.churn_and_satisfaction_by_wait(fit), figure)
-    loaded = calibration.write_behaviour(fit, output)
+    output, loaded = save_behaviour(fit, named, default)
     scenario = calibration.write_scenario(fit, output)
     if json_:
         print_json(fit.to_dict() | {"behaviour_file": str(output), "scenario_file": str(scenario)})

@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import PICKS, tickets
 
-from journeysim.calibration import Rule, fit_branch, maps_from_log
+from journeysim.calibration import fit_branch, maps_from_log
 from journeysim.calibration.estimation.fit import to_steps
 from journeysim.calibration.estimation.presence import Presence
 from journeysim.calibration.estimation.skills import compare_server_speeds
@@ -29,7 +29,7 @@ def test_staffing_is_recovered_under_any_server_selection_rule(pick, per_hour):
 def test_early_first_service_implies_presence_at_opening():
     log = tickets(1, 30, ((9, 1),))
     assert "09:00:00" < str(log["started"].min().time()) < "09:10:00"
-    assert fit_branch(log, Rule.GAPS).presence.people[0, 0, 0] == 1
+    assert fit_branch(log).presence.people[0, 0, 0] == 1
 
 
 @pytest.mark.slow
@@ -63,9 +63,9 @@ def test_idle_server_counts_as_unavailable_while_customers_wait():
         served=pl.lit(value=True),
         usual_day=pl.lit(value=True),
     )
-    found = fit_branch(log, Rule.GAPS).presence.people[0, 0]
+    found = fit_branch(log).presence.people[0, 0]
     assert found[:12].tolist() == [1] * 3 + [0] * 2 + [1] * 1
-    assert fit_branch(log.with_columns(wait_s=pl.lit(0.0)), Rule.GAPS).presence.people[0, 0].min() == 1
+    assert fit_branch(log.with_columns(wait_s=pl.lit(0.0))).presence.people[0, 0].min() == 1
     # Wrap-up time is modelled separately and does not count as absence.
     assert fit_branch(log.with_columns(after_s=pl.lit(900.0))).presence.people[0, 0].min() == 1
 

@@ -11,7 +11,8 @@ import pytest
 from tests.support.commands import journeysim
 from tests.support.records.known_branch import tickets
 
-from journeysim.calibration.maps.bank_folder import get_map_path, load_bank_settings
+from journeysim.calibration.maps.bank_folder import load_bank_settings
+from journeysim.calibration.maps.map_paths import get_map_path
 from journeysim.journey.load import load_journey
 
 AWKWARD = [

@@ -20,7 +20,6 @@ from journeysim.report.drawing.slide.headings import lay_out_title
 from journeysim.report.drawing.slide.labels import share_row
 from journeysim.report.drawing.slide.planned import build_planned_slide, lay_out_planned_slide
 from journeysim.report.sheet import wrap_lines
-from journeysim.utils.overwriting import is_signed_image, sign_image
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 LONG_NOTE = "She looks for the letter in every drawer, and then rings her brother to ask about the card. " * 2
@@ -72,16 +71,6 @@ def test_the_command_names_the_notes_and_spares_a_file_of_that_name(tmp_path):
     save_drawing(plan(2), tmp_path / "a.svg")
     assert list_files(tmp_path) == ["a-notes.svg", "a.svg", "map.yaml"]
     assert (tmp_path / "a-notes.svg").read_text() == "mine"
-
-
-@pytest.mark.parametrize("image", [b"<svg>old</svg>\n", b"\x89PNG old \0\0\0\0IEND\xaeB`\x82"])
-def test_only_an_unedited_image_counts_as_our_own(tmp_path, image):
-    file = tmp_path / "notes"
-    assert not is_signed_image(file)
-    signed = sign_image(image)
-    for content in (b"", image, signed, signed.replace(b"old", b"new")):
-        file.write_bytes(content)
-        assert is_signed_image(file) == (content == signed)
 
 
 @pytest.mark.slow

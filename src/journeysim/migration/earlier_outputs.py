@@ -1,0 +1,54 @@
+"""Recognition of the outputs of releases up to 1.3, which stored no receipts."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from journeysim.utils.files import read_json_object, read_text_leniently
+
+_DATA_FILE = re.compile(r'file: "?([^"\n]+?-(?:arrivals|patience|roster)\.csv)')
+
+
+def list_fitted_files(map_path: Path, fitted_text: str) -> set[Path]:
+    """Return the data files of a fitted map, and the map of the recorded days if it uses them too.
+
+    ``fitted_text`` is the map as the fit wrote it.
+    """
+    names = _find_data_files(fitted_text)
+    files = {map_path.parent / name for name in names}
+    recorded = map_path.with_stem(f"{map_path.stem}-recorded")
+    if names & _find_data_files(read_text_leniently(recorded)):
+        files.add(recorded)
+    return files
+
+
+def _find_data_files(map_text: str) -> set[str]:
+    return {name.replace("\\\\", "/") for name in _DATA_FILE.findall(map_text)}  # as written on Windows
+
+
+def holds_verdicts(path: Path) -> bool:
+    """Return whether a file is the history of a map's backtests."""
+    return _holds_entries(path, "months", {"from", "until"})
+
+
+def holds_forecasts(path: Path) -> bool:
+    """Return whether a file has the forecasts of a scenario in a bank folder."""
+    return _holds_entries(path, "promises", {"option", "today", "share"})
+
+
+def holds_month_summary(path: Path) -> bool:
+    """Return whether a file is the summary of a bank's latest review."""
+    document = read_json_object(path)
+    return document.keys() <= {"en", "zh", "since"} and _has_keys(document.get("en"), {"bank", "sections"})
+
+
+def _holds_entries(path: Path, key: str, fields: set[str]) -> bool:
+    document = read_json_object(path)
+    if document.keys() != {key} or not isinstance(document[key], list):
+        return False
+    return all(_has_keys(entry, fields) for entry in document[key])
+
+
+def _has_keys(entry: object, keys: set[str]) -> bool:
+    return isinstance(entry, dict) and keys <= entry.keys()
