@@ -1,6 +1,7 @@
 """Under a name that the user did not give, a command replaces only its own unedited output."""
 
 import json
+import shlex
 import shutil
 from pathlib import Path
 
@@ -38,7 +39,7 @@ INPUTS = {
     "bank/what-if.yaml": SCENARIO,
 }
 WAIT = "--metric wait_mean_min --jobs 1"
-ROSTER = "--target 80%in10min --shifts 2 --week 2027-03-01 --replications 2 --confirm-replications 2"
+ROSTER = "--target '80% in 10 min' --shifts 2h --week 2027-03-01 --replications 2 --confirm-replications 2"
 LINES = {
     "new": ["new own --example four-tellers"],
     "examples": ["examples"],
@@ -51,7 +52,7 @@ LINES = {
     "arrivals": ["arrivals map.yaml counts.csv"],
     "backtest": ["backtest fitted/my-branch.yaml tickets.csv --replications 2"],
     "review": ["review bank"],
-    "optimise": [f"optimise map.yaml {WAIT} --replications 2"],
+    "optimise": ["optimise what-if.yaml --budget 100 --jobs 1"],
     "best": [f"best what-if.yaml {WAIT} --min-difference 5"],
     "roster": [f"roster map.yaml {ROSTER} --jobs 1"],
     "sensitivity": [f"sensitivity what-if.yaml {WAIT}"],
@@ -84,7 +85,7 @@ def original(tmp_path_factory):
 
 
 @pytest.fixture
-def run(original, tmp_path, monkeypatch):
+def run(original, tmp_path, monkeypatch, quick_holdout):
     """Enter a folder of inputs, and return a function that runs a command line there and serves no page."""
     monkeypatch.chdir(shutil.copytree(original, tmp_path / "work"))
     monkeypatch.setattr("journeysim.cli.web_pages.bind_server", lambda _: None)
@@ -92,7 +93,7 @@ def run(original, tmp_path, monkeypatch):
     monkeypatch.setattr("journeysim.running.parallel.processes.count_cores", lambda: 1)
 
     def run_line(line, code=0):
-        done = journeysim(*(word.format(outside=tmp_path / "runs") for word in line.split()))
+        done = journeysim(*(word.format(outside=tmp_path / "runs") for word in shlex.split(line)))
         assert done.returncode == code, done.stderr
         return done
 
@@ -191,6 +192,15 @@ def test_bank_without_receipts_is_reviewed_in_place(run):
     assert "month-2.json was written" in run("review bank").stderr
     Path("bank/report.html").write_text("mine")
     assert "report-2.html" in run("report bank").stdout
+
+
+@pytest.mark.slow
+def test_edited_roster_page_stays(run):
+    run(*LINES["roster"])
+    (page,) = Path("runs").glob("*/week.html")
+    edited = append(page)
+    assert "week-2.html" in run(*LINES["roster"]).stdout
+    assert page.read_text() == edited
 
 
 @pytest.mark.slow

@@ -25,6 +25,7 @@ from journeysim.market.parameters.presets import (
     DEFAULT_PRESET,
     LoadedBehaviour,
     find_parameter_sources,
+    is_behaviour,
     list_parameters,
     load_behaviour_document,
 )
@@ -77,14 +78,13 @@ def find_behaviour(named: Path | None, default: Path) -> Path | None:
         return named if named.exists() else None
     path = find_output(default)
     try:
-        load_behaviour_document(read_document(path), path)
-    except InputError:
+        return path if is_behaviour(read_document(path)) else None
+    except InputError:  # it is missing, or no YAML file
         return None
-    return path
 
 
 def save_behaviour(fit: CustomerFit, named: Path | None, default: Path) -> tuple[Path, LoadedBehaviour]:
-    """Do as `write_behaviour` does, by default under a name that holds nothing else, and return the path too."""
+    """Write the behaviour file that the user named or else a default one, and return it with its path."""
     with claim_output(default, named) as path:
         check_edit(path)
         write_atomically(path, _add_estimates(fit, find_behaviour(named, default), path).encode())
