@@ -45,7 +45,7 @@ def test_a_branch_map_is_never_one_of_the_programs_files(name, tmp_path):
 
 def test_ordinary_names_and_existing_maps_keep_their_files(tmp_path):
     assert get_map_path(tmp_path, "Bank Street") == tmp_path / "bank-street.yaml"
-    (tmp_path / "bank.yaml").write_text("journey: Bank\ntouchpoints: {}\n", encoding="utf-8")
+    (tmp_path / "bank.yaml").write_text("# Fitted by journeysim from records:\ntouchpoints: {}\n")
     assert get_map_path(tmp_path, "Bank") == tmp_path / "bank.yaml"
     assert load_bank_settings(tmp_path).wages == {}
 
@@ -57,7 +57,7 @@ def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
     times = pl.col("arrived", "started", "ended", "left") + pl.duration(days=28)
     week = tickets(5, 5, [(9, 2)]).select(times, "server", branch=pl.lit("Bank"))
     week.write_csv(tmp_path / "records" / "week.csv")
-    done = journeysim("fit", str(tmp_path))
+    done = journeysim("review", str(tmp_path))
     assert done.returncode == 0, done.stderr
     assert f"29 March to 2 April 2027: {week.height} customers visited" in " ".join(done.stdout.split())
     assert load_journey(tmp_path / "bank--branch.yaml").staff["people"].cost_per_hour == 20

@@ -37,7 +37,7 @@ def plan(count, **notes):
 
 
 def list_files(folder):
-    return sorted(each.name for each in folder.iterdir())
+    return sorted(each.name for each in folder.glob("[!.]*"))
 
 
 @pytest.mark.slow
