@@ -38,6 +38,7 @@ from journeysim.journey.yaml.reader import parse_document
 from journeysim.journey.yaml.spelling import respell_text
 from journeysim.scenario.loading.scenario_loader import scenario_from_document
 from journeysim.scenario.options.building import build_baseline_map
+from journeysim.utils.default_outputs import write_output
 from journeysim.utils.files import to_yaml, write_atomically
 from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import WEEKDAYS, format_time
@@ -141,9 +142,8 @@ def write_shifts(path: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
     if _parse_map_data(map_text, path) == wanted and (not in_scenario or _runs_with(groups, text, path)):
         write_atomically(path, text.encode())
         return path, True
-    new_path = path.with_name(f"{path.stem}-shifts.yaml")
-    write_atomically(new_path, to_yaml(to_short_map(replace(patched, data=wanted)).data).encode())
-    return new_path, False
+    whole_map = to_yaml(to_short_map(replace(patched, data=wanted)).data)
+    return write_output(path.with_name(f"{path.stem}-shifts.yaml"), whole_map.encode()), False
 
 
 def list_scenario_edits(before: Document, after: Document) -> tuple[list[str], list[str]]:

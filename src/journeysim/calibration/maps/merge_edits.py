@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder
+from journeysim.calibration.maps.bank_folder import SETTINGS_FILE
 from journeysim.calibration.maps.map_names import (
     NAMED_SECTIONS,
     NameChanges,
@@ -24,6 +24,7 @@ from journeysim.calibration.maps.map_names import (
     parse_section,
     rename_in_map,
 )
+from journeysim.calibration.maps.map_paths import read_fitted_copy
 from journeysim.calibration.maps.map_values import round_shares
 from journeysim.calibration.maps.queue_entries import (
     cover_added_customer_types,
@@ -226,14 +227,6 @@ def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
     return replace(base, entries=entries)
 
 
-def get_companion_path(path: Path, suffix: str) -> Path:
-    """Return the path of a file that accompanies a journey map, such as its unedited copy.
-
-    The copy written by the previous fit has the suffix ``fitted``.
-    """
-    return get_generated_folder(path) / f"{path.stem}-{suffix}{path.suffix}"
-
-
 def read_last_fitted_map(path: Path) -> str | None:
     """Return a journey map's text as last generated, before any user edits, or None if missing.
 
@@ -244,9 +237,9 @@ def read_last_fitted_map(path: Path) -> str | None:
         return None
     log = get_nested(read_map_data(path), ("recorded", "arrivals", "from_log", "file"))
     edited_text = read_map_text(path)
-    of_original = path.parent / f"{str(log).removesuffix('-arrivals.csv')}-fitted{path.suffix}"
-    for file in (get_companion_path(path, "fitted"), of_original):
-        if file.is_file() and _is_merge_base(written := file.read_text(encoding="utf-8"), edited_text):
+    stem = re.sub(r"-arrivals(-\d+)?\.csv$", "", Path(str(log)).name)
+    for original in (path, path.with_name(f"{stem}{path.suffix}")):
+        if (written := read_fitted_copy(original)) and _is_merge_base(written, edited_text):
             return written
     return None
 
