@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -12,6 +13,7 @@ from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables.column_names import normalise_name
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.grids.roster_teams import match_team_groups
+from journeysim.tables.plain_text import normalise_text
 
 
 @dataclass(frozen=True)
@@ -112,6 +114,12 @@ def select_group_columns(journey: Journey, roster: RosterFile, headings: Sequenc
         return [heading for heading in headings if heading in own]
     group_name, _ = find_groups_sharing_roster(journey, roster)
     return [heading for heading in headings if group_name in match_team_groups(heading, journey.staff)]
+
+
+def split_name(text: str) -> frozenset[str]:
+    """Return the set of lower-case words in a name, ignoring any note in brackets."""
+    bare_name = re.sub(r"[(\uff08\[].*", "", normalise_text(text).casefold())
+    return frozenset(re.findall(r"[^\W\d_]+", bare_name))
 
 
 def _match_teams(names: Sequence[str], teams: Sequence[str]) -> frozenset[str]:

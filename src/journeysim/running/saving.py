@@ -10,6 +10,7 @@ import polars as pl
 
 from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.running.outcome import RunData, get_run_header
+from journeysim.running.storage.changed_files import refuse_changed_inputs
 from journeysim.running.storage.store import (
     Chunk,
     RunFolder,
@@ -38,7 +39,7 @@ def save_run(run: RunData, out: Path, rules: OwnRules | None) -> Path:
         # Only a copy keeps the version that computed the results, and what searches have added.
         copy_run_folder(RunFolder(run.folder), folder)
     elif header.results == RESULTS:
-        make_folder(folder.path)
+        refuse_changed_inputs(folder.path, with_missing=False)
         folder.begin(header, run.scenario.files)
         _write_results(replace(run, folder=folder.path), folder)
     return folder.path
@@ -87,4 +88,4 @@ def finish_run(run: RunData, folder: RunFolder) -> None:
     for name, table in tables.items():
         folder.write_table(name, table)
     folder.write_result(document)
-    folder.write_scenario(run.scenario.settings, run.scenario.written_paths)
+    folder.write_scenario(run.scenario.settings)

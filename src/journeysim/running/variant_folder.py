@@ -4,7 +4,8 @@
 
     <slug>-<id8>/
       variants.json      identity and name of the run, and the folder of each variant
-      scenario.yaml      resolved, with its variants; files/ holds the data files that it names
+      scenario.yaml      resolved, with its variants; files/ holds what they use of any data files
+      checksums.txt      as in the folder of a variant
       <variant>-<id8>/   see `journeysim.running.storage.store`
       tables/            rebuilt from the variants
       result.json        the document of ``--json``
@@ -40,7 +41,7 @@ from journeysim.running.storage.store import (
 from journeysim.scenario.custom_code import list_rule_files
 from journeysim.scenario.resolved import RESULTS, compute_run_id, format_folder_name
 from journeysim.scenario.scenario import Scenario
-from journeysim.utils.files import check_writable_folder, make_folder, write_atomically, write_json
+from journeysim.utils.files import check_writable_folder
 
 _FORMAT = 1
 """The version of the folder format, incremented when the layout changes."""
@@ -166,7 +167,9 @@ class VariantFolder:
         """Save the results for all sets of assumptions, unless a longer run is already saved."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
-            write_json(self.path / VARIANT_INDEX_FILE, asdict(replace(self.index, replications=replications)))
+            RunFolder(self.path).write_json(
+                VARIANT_INDEX_FILE, asdict(replace(self.index, replications=replications))
+            )
             for name, table in tables.items():
                 RunFolder(self.path).write_table(name, table)
             RunFolder(self.path).write_result(document)
@@ -229,10 +232,10 @@ def open_variant_folder(
             saved_replications = min(count_finished_variants(saved.path, before).values())
         if scenario.replications >= saved_replications:
             for name, content in files.items():
-                make_folder((saved.path / name).parent)
-                write_atomically(saved.path / name, content)
+                if not saved.holds(name, content):
+                    saved.write(name, content)
             saved.write_scenario(resolved)
-            write_json(saved.path / VARIANT_INDEX_FILE, asdict(index))
+            saved.write_json(VARIANT_INDEX_FILE, asdict(index))
         try:
             yield VariantFolder(
                 saved.path,

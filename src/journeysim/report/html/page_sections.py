@@ -26,6 +26,7 @@ from journeysim.market.parameters.presets import BehaviourParameter
 from journeysim.report.drawing.counting.sample import has_case_sample
 from journeysim.scenario.effects.sampled_parameters import list_central_parameters, list_sampled_parameters
 from journeysim.scenario.scenario import Option, Scenario
+from journeysim.tables.quoted_cells import hide_quoted_cells
 from journeysim.utils.text_tables import DataTable
 
 MAX_LISTED_OPTIONS = 100
@@ -232,9 +233,8 @@ def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
         by_problem.setdefault((warning.path, warning.problem), []).append(warning)
     for (path, problem), repeated in list(by_problem.items())[:_MAX_WARNINGS]:
         # Omit the file and line, because the report's reader does not have the file.
-        text = Problem("", 0, 0, path, problem, repeated[0].found, repeated[0].hint).in_language(
-            get_language()
-        )
+        parts = map(hide_quoted_cells, (problem, repeated[0].found, repeated[0].hint))
+        text = Problem("", 0, 0, path, *parts).in_language(get_language())
         if len(repeated) > 1:
             text += _(" ({n} times, in different options)").format(n=len(repeated))
         yield _to_sentence(text)

@@ -11,7 +11,7 @@ import json
 import os
 import platform
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import fields, replace
 from functools import cache
 from pathlib import Path
@@ -23,7 +23,7 @@ from journeysim.running.changed_days import find_changed_days, group_set_names_b
 from journeysim.running.storage.identity import digest_holidays
 from journeysim.running.storage.store import get_package_versions
 from journeysim.running.tasks import AnyTask, MarketTask
-from journeysim.scenario.data_copies import DataFileCollector
+from journeysim.scenario.data_copies import DataFileCollector, index_copies
 from journeysim.scenario.resolved import (
     ANSWER_KEYS,
     KEYS_EXCLUDED_FROM_ID,
@@ -89,15 +89,20 @@ def _describe(scenario: Scenario, option: Option) -> list[object]:
     ]
     return [
         {key: value for key, value in entry.items() if key not in _NOT_SIMULATED},
-        list(map(_digest_map, maps.values())),
+        [_digest_map(each, scenario.files) for each in maps.values()],
         repr((option.behaviour, option.days, market)),
         digest_holidays(replace(scenario, options=(option,))),
     ]
 
 
-def _digest_map(journey: Journey) -> str:
+def _digest_map(journey: Journey, copies: Mapping[str, bytes]) -> str:
     """Return a hash of a map and its data files. A branch's map can find them in a folder of its own."""
-    files = DataFileCollector(journey.document.folder)
+    names = index_copies(copies)
+
+    def read(source: Path) -> bytes:
+        return copies[names[source]] if source in names else source.read_bytes()
+
+    files = DataFileCollector(journey.document.folder, copy=read)
     data = drop_display_keys({"journey": files.relocate(journey.document.data)})
     return compute_run_id({"map": repr(data)}, files.content)
 

@@ -2,4 +2,6 @@
 
 ``store`` writes and reads it, and ``identity`` gives it its id. ``older_runs`` migrates runs that earlier
 versions saved, and ``older_changes`` their changes.
+
+``checksums`` records what was written, and ``changed_files`` says what follows if it has changed.
 """

@@ -23,7 +23,7 @@ from journeysim.scenario.changes.shared_changes import (
     write_shared_changes,
 )
 from journeysim.scenario.changes.typed_changes import to_saved_value
-from journeysim.scenario.data_copies import DataFileCollector
+from journeysim.scenario.data_copies import DataFileCollector, index_copies, merge_copies
 from journeysim.scenario.effects.key_uses import SHARED_MARKET_KEYS
 from journeysim.scenario.file_format import MAX_VARIANTS
 from journeysim.scenario.grid import SHARED_KEY_MESSAGE, expand_grid, name_variant
@@ -72,11 +72,16 @@ def load_variants(
         # The variant's name comes first, so that it also begins the name of the variant's folder.
         title = f"{name}: {base.name}"
         scenario = replace(scenario, name=title, settings={**scenario.settings, "scenario": title})
-        written, files = _resolve_variant(document, own, patches, map_folder, f"variant-{number}")
+        subfolder = f"variant-{number}"
+        written, files = _resolve_variant(
+            document, own, patches, map_folder, subfolder, base.files, scenario.files
+        )
         variants.append(Variant(name, scenario, written, files))
     if problems:
         raise InputError(sort_problems(_merge_problems(problems, len(pairs))))
-    return attach_variants(base, variants)
+    # A variant can use other columns or sheets of a file than the scenario without variants does.
+    widened = merge_copies(base.files, (each.scenario.files for each in variants))
+    return attach_variants(base, [replace(each, files={**each.files, **widened}) for each in variants])
 
 
 def attach_variants(base: Scenario, variants: Sequence[Variant]) -> Scenario:
@@ -151,33 +156,28 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
     ]
 
 
-class _VariantFileCollector(DataFileCollector):
-    """A collector that saves data files in a given subfolder.
-
-    Each variant has its own subfolder. The files keep their names there, so the saved scenario reproduces
-    each variant's run id.
-    """
-
-    def __init__(self, folder: Path | None, attached: Mapping[str, bytes], subfolder: str) -> None:
-        super().__init__(folder, None, attached)
-        self._subfolder = subfolder
-        self.by_name: dict[str, bytes] = {}
-
-    def _add_file(self, file: str) -> str:
-        name = super()._add_file(file)
-        if name not in self.content:
-            return name
-        new_name = f"{FILES_FOLDER}/{self._subfolder}/{Path(name).name}"
-        self.by_name[new_name] = self.content[name]
-        return new_name
-
-
 def _resolve_variant(
-    document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
+    document: Document,
+    name: str,
+    patches: Sequence[Patch],
+    map_folder: Path | None,
+    subfolder: str,
+    shared: Mapping[str, bytes],
+    own: Mapping[str, bytes],
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
-    """Return the settings and files to save for one alternative set of assumptions."""
-    map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
-    market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
+    """Return the settings and files to save for one alternative set of assumptions.
+
+    The files keep their names in a subfolder, so the saved scenario reproduces each variant's run id.
+
+    Parameters
+    ----------
+    shared, own : the files of the scenario without variants, and of the variant's scenario.
+    """
+    copies = {source: own[copy] for source, copy in index_copies(own).items()}
+    content = dict(shared)
+    folder = f"{FILES_FOLDER}/{subfolder}"
+    map_files = DataFileCollector(map_folder, content, {}, copies.__getitem__, f"{folder}/map")
+    market_files = DataFileCollector(document.folder, content, document.attached, copies.__getitem__, folder)
 
     def relocate(patch: Patch) -> Any:
         files = market_files if patch.parts[0] == "market" else map_files
@@ -190,4 +190,5 @@ def _resolve_variant(
         ),
         "remove": [patch.path for patch in patches if patch.value is REMOVE],
     }
-    return {key: value for key, value in entry.items() if value}, map_files.by_name | market_files.by_name
+    added = {copy: content[copy] for copy in content if copy not in shared}
+    return {key: value for key, value in entry.items() if value}, added

@@ -35,6 +35,7 @@ from journeysim.tables.grids.count_rows import (
     pivot_rows,
 )
 from journeysim.tables.plain_text import NULL_MARKERS, format_short_list
+from journeysim.tables.quoted_cells import quote_cells
 from journeysim.tables.serial_dates import convert_serial_dates
 from journeysim.tables.spreadsheets import Sheet, format_cell, preview_rows, to_rows_and_columns
 from journeysim.utils.units import MINUTES_PER_DAY, format_time
@@ -81,11 +82,13 @@ class CountGrid:
         unknown = [
             _format_slot(day, minute) for day, minute in self.unknown if (day, minute) not in self.skipped
         ]
-        warnings = (
-            (gettext_noop("titles, totals and other sheets were ignored"), self.left_out),
-            (gettext_noop("empty cells are treated as unknown, not as 0"), unknown),
-        )
-        messages = [(problem, format_short_list(cells)) for problem, cells in warnings if cells]
+        messages = []
+        if self.left_out:
+            problem = gettext_noop("titles, totals and other sheets were ignored")
+            messages.append((problem, quote_cells(format_short_list(self.left_out))))
+        if unknown:
+            problem = gettext_noop("empty cells are treated as unknown, not as 0")
+            messages.append((problem, format_short_list(unknown)))
         return (
             *((note, "") for note in (*self.notes, *self._describe_filled(), *self._describe_skipped())),
             *messages,

@@ -50,7 +50,7 @@ _AM_PM_MARKER = re.compile(rf"(?i)^\s*0|[ap]m|{'|'.join(PARTS_OF_DAY)}|(?<![\d:.
 _EARLIEST_BEFORE_OPENING_MIN = 120
 
 
-class _TwelveHourSpan(NamedTuple):
+class TwelveHourSpan(NamedTuple):
     """A shift written without am or pm, such as "1-5" for one o'clock to five o'clock."""
 
     start: int
@@ -78,35 +78,43 @@ def find_roster(
     DataFileError
         If there is neither kind of table, or if a shift's hours are not defined.
     """
+    return fit_to_opening_hours(find_written_roster(sheets, choose_columns), opening_hours)
+
+
+def find_written_roster(
+    sheets: Mapping[str, Sheet], choose_columns: Callable[[Sequence[str]], list[str]]
+) -> CountGrid:
+    """Do the part of `find_roster` that needs no opening hours, which leaves people's hours uncounted."""
     notes = [row for sheet in sheets.values() for row in sheet]
     for name, sheet in sheets.items():
         if not is_timestamp_log(sheet):
             for table in to_rows_and_columns(convert_serial_dates(sheet) or sheet):
                 if grid := _parse_roster(table, notes):
-                    people = [
-                        row._replace(
-                            hours={
-                                day: _align_to_opening_hours(spans, opening_hours(day))
-                                for day, spans in row.hours.items()
-                            }
-                        )
-                        for row in grid.people
-                    ]
                     others = [
                         lazy_format("sheet {}", other)
                         for other, cells in sheets.items()
                         if other != name and any(map(any, cells)) and not _is_legend_sheet(cells)
                     ]
-                    return replace(
-                        grid,
-                        counts=count_on_duty(people),
-                        people=tuple(people),
-                        left_out=(*grid.left_out, *others),
-                    )
+                    return replace(grid, left_out=(*grid.left_out, *others))
     return find_count_grid(
         sheets,
         choose=lambda columns, labels: choose_columns(list(columns)) or choose_staff_column(columns, labels),
     )
+
+
+def fit_to_opening_hours(grid: CountGrid, opening_hours: Callable[[date], Sequence[Span]]) -> CountGrid:
+    """Decide which shifts of a written roster are in the afternoon, and count the people on duty."""
+    if not grid.people:
+        return grid
+    people = [
+        row._replace(
+            hours={
+                day: _align_to_opening_hours(spans, opening_hours(day)) for day, spans in row.hours.items()
+            }
+        )
+        for row in grid.people
+    ]
+    return replace(grid, counts=count_on_duty(people), people=tuple(people))
 
 
 def parse_shift(text: str, opening: Sequence[Span]) -> Span | None:
@@ -129,7 +137,7 @@ def _align_to_opening_hours(spans: Sequence[Span], opening: Sequence[Span]) -> l
         start, end = span
         fits = minutes_open(start, end) > 0 and start >= opening[0][0] - _EARLIEST_BEFORE_OPENING_MIN
         is_afternoon = (
-            isinstance(span, _TwelveHourSpan)
+            isinstance(span, TwelveHourSpan)
             and not fits
             and minutes_open(start + NOON_MIN, end + NOON_MIN) > minutes_open(start, end)
         )
@@ -138,11 +146,11 @@ def _align_to_opening_hours(spans: Sequence[Span], opening: Sequence[Span]) -> l
 
 
 def _parse_span(text: str) -> Span | None:
-    """Parse a shift's hours, returning a `_TwelveHourSpan` if AM or PM is ambiguous."""
+    """Parse a shift's hours, returning a `TwelveHourSpan` if AM or PM is ambiguous."""
     span = parse_time_range(text)
     if span is None or _AM_PM_MARKER.search(text) or not 60 <= span[0] < min(span[1], NOON_MIN):
         return span
-    return _TwelveHourSpan(*span)
+    return TwelveHourSpan(*span)
 
 
 def count_on_duty(rows: Iterable[RosterRow]) -> OnDuty:

@@ -27,6 +27,7 @@ from journeysim.tables.limits import MAX_COLUMNS_READ, MAX_ROWS
 from journeysim.tables.logs.hand_kept.days import AssumedDates
 from journeysim.tables.logs.hand_kept.tidy import TidySheet
 from journeysim.tables.logs.split_times import JOINED_ROLES, complete_log_dates
+from journeysim.tables.quoted_cells import quote_cells
 from journeysim.tables.rows import DataFile, build_row_problems, load_table
 from journeysim.tables.spreadsheets import RawTable, read_table
 from journeysim.tables.timestamps import (
@@ -143,9 +144,8 @@ class LogSources:
         text = table.ragged.get(row) or ", ".join(cells).rstrip(", ")
         shown = text if len(text) <= _MAX_EXAMPLE_LENGTH else text[: _MAX_EXAMPLE_LENGTH - 1] + "…"
         number = table.row_numbers[row] if table.row_numbers else row
-        return lazy_format(
-            "{}, row {}: {}", self.files[file].shown, number + 1, shown or lazy_format("empty")
-        )
+        quote = quote_cells(shown) if shown else lazy_format("empty")
+        return lazy_format("{}, row {}: {}", self.files[file].shown, number + 1, quote)
 
 
 class UnusableLogError(Exception):

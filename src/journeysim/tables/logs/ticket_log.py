@@ -33,6 +33,7 @@ from journeysim.tables.logs.log_files import LogFileReader, LogLayout, UnusableL
 from journeysim.tables.logs.ticket_columns import TIMESTAMP_ROLES
 from journeysim.tables.logs.ticket_files import IS_LEG_COLUMN, TicketFileReader
 from journeysim.tables.plain_text import format_short_list
+from journeysim.tables.quoted_cells import quote_cells
 from journeysim.tables.rows import DataFile
 from journeysim.tables.timestamps import NEARLY_ALL_SHARE
 
@@ -230,7 +231,7 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
         )
         rule = lazy_format(
             "events other than an arrival, call or end: {}",
-            format_short_list(unknown.to_list() or [lazy_format("empty")]),
+            quote_cells(format_short_list(unknown.to_list() or [lazy_format("empty")])),
         )
         cleaner.drop_rows(rule, ~event.is_in(list(event_roles)).fill_null(value=False))
         return tickets, lazy_format("one row for each ticket event, merged into {:,} tickets", tickets.height)
