@@ -274,7 +274,7 @@ def _make_index(
     variants = {
         each.name: SavedVariant(
             format_folder_name(each.scenario.name, identify_run(each.scenario, own_files[each.name])),
-            each.written,
+            dict(each.written),
         )
         for each in scenario.variants
     }

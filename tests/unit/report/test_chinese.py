@@ -53,7 +53,7 @@ def english_in(texts: list[str]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def finished():
-    note = lazy_format("{} cannot be read, so its replications are simulated again", "甲")
+    note = lazy_format("{} is damaged, so its replications are simulated again", "甲")
     return replace(run(parse_scenario(SCENARIO, "窗口.yaml"), jobs=1), notes=(note,))
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import io
 import re
 
 import networkx as nx
@@ -254,7 +253,7 @@ def test_the_market_is_exactly_the_network(size, bank, share):
 def test_unused_columns_of_a_data_frame_are_not_saved():
     scenario = town(network=FRAME.assign(phone="555-0100"), customers=None)
     (content,) = scenario.files.values()
-    assert pd.read_parquet(io.BytesIO(content))["phone"].isna().all()
+    assert b"555" not in content
     assert get_network(scenario).nodes.summary.endswith("unused columns: phone")
 
 

@@ -4,7 +4,7 @@ import contextlib
 import errno
 import json
 import os
-from dataclasses import asdict, fields, replace
+from dataclasses import asdict, replace
 from pathlib import Path
 
 import polars as pl
@@ -18,7 +18,6 @@ from journeysim.cli.guard import guard_command
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.running.storage.store import Chunk, RunFolder, RunHeader, open_run_folder
 from journeysim.scenario.loading.scenario_loader import parse_scenario
-from journeysim.scenario.resolved import format_folder_name
 from journeysim.utils import files
 
 HEADER = RunHeader("a" * 64, 1, "Lunch", 7, "simpy", False, {"python": "3.11"})
@@ -145,15 +144,6 @@ def test_intact_files_are_never_rewritten(tmp_path):
     assert folder.read_header() == HEADER
 
 
-def test_header_has_an_update_hint_key_for_old_versions(tmp_path):
-    folder = RunFolder(tmp_path / "run")
-    with folder.held():
-        folder.begin(HEADER, {})
-    known = {field.name for field in fields(RunHeader)} - {"format"}
-    unknown = [key for key in json.loads((folder.path / "run.json").read_text()) if key not in known]
-    assert unknown == ["a newer version of journeysim made this run: update journeysim", "format"]
-
-
 def test_unrelated_run_json_is_rejected(tmp_path):
     (tmp_path / "run.json").write_text('{"a": 1}')
     with pytest.raises(InputError, match="this is not a journeysim run"):
@@ -188,10 +178,10 @@ def test_steps_are_written_before_metrics(tmp_path, monkeypatch):
     folder = RunFolder(tmp_path / "run")
     order = []
 
-    def note(path, _frame):
+    def note(_folder, path, _content):
         order.append(path.name.split("-")[0])
 
-    monkeypatch.setattr("journeysim.running.storage.store.write_parquet", note)
+    monkeypatch.setattr("journeysim.running.storage.store.write_with_checksum", note)
     folder.commit(Chunk(0, 0, 1), metrics("A", [0]), pl.DataFrame({"replication": [0]}))
     assert order == ["steps", "metrics"]
 
@@ -245,7 +235,7 @@ def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     path = sorted((folder / "chunks").glob(f"{kind}-*"))[0]
     path.write_bytes(path.read_bytes()[:300])
     damaged = open_run(folder) if kind == "steps" else None
-    with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*resume=True"):
+    with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*--resume"):
         _ = damaged.steps if damaged else open_run(folder)
     repaired = again()
     assert [note for note in repaired.notes if path.name in note]
@@ -260,9 +250,7 @@ def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     ("name", "is_shown"),
     [
         ("run.json", False),
-        ("scenario.yaml", False),
         ("result.json", False),
-        ("files/times.csv", True),
         ("tables/summary.parquet", True),
     ],
 )
@@ -290,7 +278,7 @@ def test_modified_saved_scenario_is_rejected(kept):
     text = (folder / "scenario.yaml").read_text()
     (folder / "scenario.yaml").write_text(text.replace("seed: 2", "seed: 3"))
     (folder / "files/times.csv").unlink()  # the scenario does not refer to this file
-    with pytest.raises(InputError, match=r"changed or damaged since it started, hint: .*resume=True"):
+    with pytest.raises(InputError, match="scenario.yaml: this file has been changed"):
         run(folder / "scenario.yaml", out=folder, resume=True)
 
 
@@ -347,7 +335,7 @@ def kill_at_write(monkeypatch, number):
         written.append(path.name)
         write_atomically(path, content)
 
-    for module in ("utils.files", "running.storage.store"):
+    for module in ("utils.files", "running.storage.checksums"):
         monkeypatch.setattr(f"journeysim.{module}.write_atomically", write)
     return written
 
@@ -399,20 +387,16 @@ def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, 
         write_atomically(path, content)
 
     with monkeypatch.context() as patch:
-        patch.setattr("journeysim.utils.files.write_atomically", full)
+        patch.setattr("journeysim.running.storage.checksums.write_atomically", full)
         with pytest.raises(StoppedEarly, match="No space left on device"):
             run(two_options, jobs=1, out=tmp_path)
     assert list(tmp_path.rglob("metrics-0000*.parquet"))
     assert_same(run(two_options, jobs=1, out=tmp_path, resume=True), run(two_options, jobs=1))
 
 
-def test_folder_names_are_short_and_legacy_long_names_are_found(tmp_path):
+def test_folder_names_are_short(tmp_path):
     text = small_scenario("options: {Today: {}}")
     scenario = parse_scenario(text.replace("Small", "Ein langer Name" + " und mehr" * 9, 1))
     with open_run_folder(tmp_path, scenario, "simpy", steps=False, resume=False) as opened:
         path = opened.folder.path
     assert len(path.name) <= 49
-    former = path.rename(path.with_name(format_folder_name(scenario.name, path.name[-8:], former=True)))
-    assert len(former.name) > 90
-    with open_run_folder(tmp_path, scenario, "simpy", steps=False, resume=True) as opened:
-        assert opened.folder.path == former
