@@ -278,7 +278,7 @@ def test_modified_saved_scenario_is_rejected(kept):
     text = (folder / "scenario.yaml").read_text()
     (folder / "scenario.yaml").write_text(text.replace("seed: 2", "seed: 3"))
     (folder / "files/times.csv").unlink()  # the scenario does not refer to this file
-    with pytest.raises(InputError, match="scenario.yaml: this file has been changed"):
+    with pytest.raises(InputError, match=r"scenario\.yaml: this file has been changed"):
         run(folder / "scenario.yaml", out=folder, resume=True)
 
 
