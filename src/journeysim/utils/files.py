@@ -84,11 +84,16 @@ def write_atomically(path: Path, content: bytes | memoryview) -> None:
 
 def write_parquet(path: Path, frame: pl.DataFrame) -> None:
     """Write a table to a Parquet file atomically, storing categorical columns as strings."""
+    write_atomically(path, format_parquet(frame))
+
+
+def format_parquet(frame: pl.DataFrame) -> bytes:
+    """Return the content of the file that `write_parquet` writes."""
     buffer = io.BytesIO()
     types = _build_parquet_metadata(tuple(frame.schema.items()))
     # lz4 writes in half the time of zstd, and its files are about 50% larger.
     frame.write_parquet(buffer, compression="lz4", statistics=False, metadata=types)
-    write_atomically(path, buffer.getbuffer())
+    return buffer.getvalue()
 
 
 @lru_cache

@@ -29,6 +29,8 @@ _RESERVED_IN_RUN = (
     "result.json",
     "answer.json",
     "reuse.json",
+    "checksums.txt",
+    "scenario.orig",
     "lock",
 )
 """The names that a run would take for its own files, even if it has none of that name yet."""

@@ -204,7 +204,7 @@ def test_changed_package_versions_are_noted(folder):
     header = json.loads(path.read_text())
     header["versions"]["numpy"] = "1.0"
     path.write_text(json.dumps(header))
-    (note,) = run(small, jobs=1, out=folder / "runs").notes
+    (note,) = run(small, jobs=1, out=first.folder).notes
     assert "numpy was 1.0" in note
 
 

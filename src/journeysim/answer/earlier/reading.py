@@ -48,7 +48,8 @@ def read_any_run(folder: Path, rules: OwnRules | None = None) -> Run:
 
 def _read_earlier_run(folder: RunFolder, header: RunHeader, rules: OwnRules | None) -> EarlierRun:
     folder.refuse_links()
-    scenario, left_out = load_saved_scenario(folder.scenario_path)
+    folder.refuse_damaged([folder.result_path, *folder.tables.glob("*.parquet")])
+    scenario, left_out = load_saved_scenario(folder.path)
     scenario = restore_custom_code(scenario, folder, rules)
     reread = [*left_out, *list_reread_changes(scenario.settings, header.results)]
     notes = list(_describe_differences(header, reread))

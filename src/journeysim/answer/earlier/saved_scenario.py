@@ -7,7 +7,7 @@ from pathlib import Path
 
 from journeysim.errors import InputError
 from journeysim.journey.yaml.document import Document, Loc, format_loc, get_nested, with_nested
-from journeysim.journey.yaml.reader import read_document
+from journeysim.running.storage.changed_files import read_simulated_scenario
 from journeysim.scenario.loading.scenario_loader import scenario_from_document
 from journeysim.scenario.scenario import Scenario
 
@@ -16,8 +16,8 @@ _MIN_SETTING_DEPTH = 3
 """Anything nearer to the top is a whole section or option, without which the stored numbers have no place."""
 
 
-def load_saved_scenario(path: Path) -> tuple[Scenario, list[str]]:
-    """Return a saved scenario, and the paths of the settings that had to be left out.
+def load_saved_scenario(folder: Path) -> tuple[Scenario, list[str]]:
+    """Return the scenario in a run's folder, and the paths of the settings that had to be left out.
 
     It has no warnings, because these would be about a new simulation.
 
@@ -26,7 +26,7 @@ def load_saved_scenario(path: Path) -> tuple[Scenario, list[str]]:
     InputError
         The file is damaged.
     """
-    saved = document = read_document(path)
+    saved = document = read_simulated_scenario(folder)
     left_out: list[str] = []
     errors: list[InputError] = []
     while True:

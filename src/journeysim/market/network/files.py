@@ -20,6 +20,7 @@ from journeysim.market.network.columns import (
     read_ids,
     unfold_ties,
 )
+from journeysim.market.network.copies import note_used_network, restore_network_table, restore_people
 from journeysim.market.network.edge_list import EdgeList, NetworkTable, build_edge_list
 from journeysim.market.network.graph_files import UnknownFormatError, parse_graph
 from journeysim.market.network.schema import NetworkForm
@@ -54,7 +55,9 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
             people = _read_people(form, document, ties, attributes)
         except DataFileError as fault:
             return None, [data_fault_to_problem(document, (*loc, "nodes"), fault)]
-        return build_edge_list(ties, people, form.strong_from), []
+        edges = build_edge_list(ties, people, form.strong_from)
+        note_used_network(ties, people, document.attached)
+        return edges, []
     except DataFileError as fault:
         return None, [data_fault_to_problem(document, loc, fault)]
     except InputError as error:
@@ -100,6 +103,8 @@ def _read_file(
 
 def _read_ties(form: NetworkForm, document: Document) -> tuple[NetworkTable, pl.DataFrame | None]:
     """Read the table of ties, and the people if the file is a graph."""
+    if copied := restore_network_table(document, form.file, "ties", form.named_columns):
+        return copied, None
     file, table, people = _read_file(document, form.file or "", form.named_columns, is_tie_header)
     cells = unfold_ties(table.cells, form.named_columns)
     names = find_tie_columns(cells, form.named_columns)
@@ -115,6 +120,8 @@ def _read_people(
 ) -> NetworkTable | None:
     """Read the table of people, which replaces the attributes that a graph file gives its nodes."""
     file, table, given = ties.file, None, {} if form.nodes is None else form.nodes.named_columns
+    if copied := restore_people(document, form):
+        return copied
     if form.nodes is not None and form.nodes.file is not None:
         file, table, people = _read_file(document, form.nodes.file, given, is_node_header)
         cells = table.cells if people is None else people
