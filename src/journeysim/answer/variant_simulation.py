@@ -100,7 +100,9 @@ def open_variants(
     first = next(iter(runs.values()))
     if not is_of_earlier_version(first):
         return VariantComparison(index.scenario, index.description, runs, changes, folder)
-    changes = {name: adopt_names(Document(each, ""), [], "VariantFile").data for name, each in changes.items()}
+    changes = {
+        name: adopt_names(Document(each, ""), [], "VariantFile").data for name, each in changes.items()
+    }
     stored = migrate_comparison(
         read_json_object(RunFolder(folder).result_path), get_run_header(first).results
     )
