@@ -1,5 +1,5 @@
 #!/bin/sh
-# tools/install.sh LOCK: install the packages in LOCK into .venv, creating it with Python 3.11 or newer.
+# tools/install.sh LOCK: install the packages in LOCK into .venv, creating it with Python 3.15 or newer.
 # If LOCK is requirements.lock, which includes the build backend, journeysim itself is installed too.
 # Called by make. To choose the interpreter, use `make PYTHON=/path/to/python run`.
 set -eu
@@ -12,7 +12,7 @@ version_of() {
 }
 
 new_enough() {
-    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null
+    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
 }
 
 has_venv() {
@@ -23,7 +23,7 @@ has_venv() {
 if [ -n "${PYTHON:-}" ]; then
     set -- "$PYTHON"
 else
-    set -- python3 python3.15 python3.14 python3.13 python3.12 python3.11
+    set -- python3 python3.15
     # The system's build of the same version is optimised, unlike a default build from source such as pyenv's.
     system=/usr/bin/python3
     if new_enough $system && has_venv $system && [ "$(version_of $system)" = "$(version_of python3)" ]; then
@@ -51,11 +51,11 @@ if ! new_enough "$venv/bin/python" || ! "$venv/bin/python" -m pip --version >/de
                 echo "Python is new enough but has no venv module:${without_venv#,}."
                 echo "On Debian or Ubuntu: apt-get install python3-venv   (elsewhere: the package with venv and ensurepip)."
             elif [ -n "$too_old" ]; then
-                echo "journeysim needs Python 3.11 or newer; found:${too_old#,}."
+                echo "journeysim needs Python 3.15 or newer; found:${too_old#,}."
             else
-                echo "journeysim needs Python 3.11 or newer; none was found as: $*."
+                echo "journeysim needs Python 3.15 or newer; none was found as: $*."
             fi
-            echo "To use a different Python, run: make PYTHON=/path/to/python3.12 run"
+            echo "To use a different Python, run: make PYTHON=/path/to/python3.15 run"
         } >&2
         exit 1
     fi
