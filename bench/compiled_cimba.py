@@ -29,7 +29,7 @@ TO_KIOSK, TO_ADVISER = BANK.routing["greeter"]["kiosk"], BANK.routing["kiosk"]["
 class Customer(cb.Model):
     """A customer who visits the greeter, a kiosk or teller, and possibly an adviser, and can renege."""
 
-    branch: cb.Ref["Branch"]
+    branch: cb.Ref["Branch"]  # noqa: UP037 -- cimba reads this before Branch exists
     priority: int
     patience: float
 

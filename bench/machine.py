@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-PACKAGES = ("journeysim", "simpy", "ciw", "numpy", "polars", "numba", "pydantic", "typer")
+PACKAGES = ("journeysim", "simpy", "ciw", "numpy", "polars", "pydantic", "typer")
 
 
 def get_processor_name() -> str:

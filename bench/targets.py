@@ -7,7 +7,6 @@ the targets come from an idle one, with about 15% of room for noise.
 from __future__ import annotations
 
 import contextlib
-import importlib.util
 import os
 import subprocess
 import sys
@@ -204,10 +203,9 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
             for name, wanted in (("a", 0.35), ("b", 1.0))
         ),
     ]
-    if importlib.util.find_spec("cimba") is None:
-        print("cimba is not installed; to include it, run: pip install cimba")
-        return targets
-    command = [sys.executable, "-m", "bench.compiled_cimba", str(DAYS)]
+    # cimba's Numba needs an older NumPy, so uv lays both over this environment for the one process.
+    uv = [sys.executable, "-m", "uv", "run", "--no-project", "--python", sys.executable, "--with", "cimba"]
+    command = [*uv, "python", "-m", "bench.compiled_cimba", str(DAYS)]
     printed = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     cimba_rate, served = map(float, printed.split())
     print(f"cimba: {cimba_rate:,.0f} customers per CPU second, {served:.1%} served")

@@ -40,7 +40,7 @@ class Bank:
         self.env.run(END)
         return self.outcomes
 
-    def arrive(self) -> Generator[simpy.Event, Any, None]:
+    def arrive(self) -> Generator[simpy.Event, Any]:
         """Start cases as a Poisson process in opening time."""
         open_min = 0.0
         while True:
@@ -50,7 +50,7 @@ class Bank:
             yield self.env.timeout((7 * week + weekday) * DAY + OPENS + minute - self.env.now)
             self.env.process(self.record_case())
 
-    def record_case(self) -> Generator[simpy.Event, Any, None]:
+    def record_case(self) -> Generator[simpy.Event, Any]:
         """Follow one case, and record its outcome."""
         outcome = yield from self.apply()
         if self.env.now >= WARM_UP:
@@ -83,13 +83,13 @@ class Bank:
         yield from self.see_adviser(draw.gammavariate(4, 7.5))
         return "signed"
 
-    def see_adviser(self, minutes: float) -> Generator[simpy.Event, Any, None]:
+    def see_adviser(self, minutes: float) -> Generator[simpy.Event, Any]:
         """Queue for an adviser, and keep them for some minutes."""
         with self.advisers.request() as turn:
             yield turn
             yield self.env.timeout(minutes)
 
-    def work_while_open(self, minutes: float) -> Generator[simpy.Event, Any, None]:
+    def work_while_open(self, minutes: float) -> Generator[simpy.Event, Any]:
         """Work on a file, which rests overnight and at weekends."""
         while minutes > 0:
             day, minute = divmod(self.env.now, DAY)

@@ -17,7 +17,7 @@ from bench.models import STEPS_SCHEMA, BenchmarkModel
 
 Steps = list[tuple[object, ...]]
 Staff = dict[str, Any]
-Process = Generator[simpy.Event, Any, None]
+Process = Generator[simpy.Event, Any]
 
 
 def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:

@@ -57,7 +57,7 @@ def list_flags():
 def exists(path):
     try:
         pkgutil.resolve_name(f"journeysim{path}")
-    except (AttributeError, ImportError):
+    except AttributeError, ImportError:
         return False
     return True
 

@@ -191,7 +191,7 @@ def install_with(
     (folder / "tools").mkdir()
     shutil.copy(root / "tools/install.sh", folder / "tools")
     python = folder / "python of mine"
-    too_old = version in {"2.7", "3.9", "3.10"}
+    too_old = version in {"2.7", "3.9", "3.14"}
     python.write_text(FAKE_PYTHON.format(version=version, too_old=int(too_old), lacks_venv=int(lacks_venv)))
     python.chmod(0o755)
     return subprocess.run(
@@ -203,19 +203,19 @@ def install_with(
     )
 
 
-@pytest.mark.parametrize("version", ["2.7", "3.9", "3.10"])
+@pytest.mark.parametrize("version", ["2.7", "3.9", "3.14"])
 def test_installer_rejects_an_old_python(tmp_path: Path, root: Path, version: str) -> None:
     done = install_with(tmp_path, root, version, lacks_venv=False)
     assert done.returncode == 1
     first, hint = done.stderr.splitlines()
-    assert first.startswith("journeysim needs Python 3.11 or newer; found: ")
+    assert first.startswith("journeysim needs Python 3.15 or newer; found: ")
     assert first.endswith(f"python of mine is {version}.")
     assert "make PYTHON=" in hint
     assert not (tmp_path / ".venv").exists()
 
 
 def test_installer_names_the_package_for_a_missing_venv_module(tmp_path: Path, root: Path) -> None:
-    done = install_with(tmp_path, root, "3.12", lacks_venv=True)
+    done = install_with(tmp_path, root, "3.15", lacks_venv=True)
     assert done.returncode == 1
     assert "has no venv module" in done.stderr
     assert "apt-get install python3-venv" in done.stderr
@@ -232,7 +232,7 @@ def test_installer_reports_a_missing_python(tmp_path: Path, root: Path) -> None:
         check=False,
     )
     assert done.returncode == 1
-    assert done.stderr.startswith("journeysim needs Python 3.11 or newer; none was found")
+    assert done.stderr.startswith("journeysim needs Python 3.15 or newer; none was found")
 
 
 def write_program(path: Path, script: str) -> None:

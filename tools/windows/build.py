@@ -25,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build" / "windows"
 FOLDER = WORK / "journeysim"
 """The folder that the user gets by unpacking the zip."""
-PYTHON = "3.13"
+PYTHON = "3.15"
 _ZIP = f"python{PYTHON.replace('.', '')}.zip"
 """Name of the standard library archive, as in Python's embeddable distribution."""
 

@@ -522,7 +522,7 @@ def _ask(
             if answer := input(prompt).strip():
                 return parse(answer)
             break
-        except (EOFError, OSError, RuntimeError):  # stdin is exhausted or closed
+        except EOFError, OSError, RuntimeError:  # stdin is exhausted or closed
             break
         except PydanticCustomError as error:
             problem, hint = ((error.context or {}).get(key, "") for key in ("problem", "hint"))

@@ -619,7 +619,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         if figures := saved.get("figures"):
             figures.setdefault("caption", figures.get("title"))  # its name before version 0.8
         return TypeAdapter(MonthSummary).validate_python(saved)
-    except (AttributeError, KeyError, ValidationError):
+    except AttributeError, KeyError, ValidationError:
         problem = "there is no month to report on yet"
         raise InputError.at(str(bank), problem, "", "run journeysim review on this folder first") from None
 

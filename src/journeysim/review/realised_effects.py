@@ -156,7 +156,7 @@ def load_forecasts(question: Path) -> list[OptionForecast]:
     try:
         document = read_json_object(find_output(_get_forecast_path(question)))
         return [OptionForecast(**forecast) for forecast in document["promises"]]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return []
 
 

@@ -164,7 +164,7 @@ class TerminalDisplay:
         try:
             sys.stderr.write(f"\r{text}\x1b[K")
             sys.stderr.flush()
-        except (OSError, UnicodeEncodeError):
+        except OSError, UnicodeEncodeError:
             # A failure to show progress must not stop the run.
             pass
 

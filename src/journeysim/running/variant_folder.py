@@ -116,7 +116,7 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
             problem = "this run was saved by a newer version of journeysim"
             raise InputError.at(str(path), problem, "", "update journeysim")
         index = TypeAdapter(VariantIndex).validate_python(content)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         index = None
     names = [] if index is None else [variant.folder for variant in index.variants.values()]
     if not names or any(name in ("", "..") or Path(name).name != name for name in names):

@@ -107,7 +107,7 @@ def report_damaged_copy() -> Iterator[None]:
     """Raise `DataFileError` if the block cannot interpret the text of a copy."""
     try:
         yield
-    except (LookupError, TypeError, ValueError, pl.exceptions.PolarsError):
+    except LookupError, TypeError, ValueError, pl.exceptions.PolarsError:
         raise DataFileError("file", "this file of the run is damaged", hint=_ORIGINAL_HINT) from None
 
 

@@ -60,5 +60,5 @@ def convert_read_errors() -> Iterator[None]:
         if type(error) is OSError and error.errno in (None, errno.EINVAL):  # a truncated Parquet file
             raise DamagedFileError from None
         raise DataFileError("file", "the data file cannot be read", describe_os_error(error)) from None
-    except (pl.exceptions.PolarsError, pl.exceptions.PanicException, ValueError):
+    except pl.exceptions.PolarsError, pl.exceptions.PanicException, ValueError:
         raise DamagedFileError from None

@@ -51,7 +51,7 @@ def read_text(file: DataFile) -> str | None:
         try:
             with gzip.open(file.path) as stream:
                 raw = stream.read(MAX_FILE_BYTES + 1)
-        except (EOFError, zlib.error, gzip.BadGzipFile):
+        except EOFError, zlib.error, gzip.BadGzipFile:
             raise DamagedFileError from None
         check_file_size(len(raw))
     return raw.decode(require_encoding(raw), "replace").replace("\r\n", "\n").replace("\r", "\n")

@@ -79,7 +79,7 @@ def read_workbook(
                     budget.add_sheet(sheet.height, sheet.width)
                     sheets[metadata.name] = _read_unstruck_cells(sheet, struck, max_rows)
             return sheets
-    except (CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError):
+    except CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError:
         hint = "open it in Excel or WPS, and save it as .xlsx"
         raise DataFileError("file", "the data file cannot be read", "", hint) from None
 

@@ -141,7 +141,7 @@ def read_json_object(path: Path) -> dict[str, Any]:
     """Return the object in a JSON file, or an empty dict if the file is missing, damaged or has none."""
     try:
         content = json.loads(path.read_bytes())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return content if isinstance(content, dict) else {}
 

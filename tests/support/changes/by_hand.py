@@ -32,7 +32,7 @@ def look_up(file, loc):
     for key in loc:
         try:
             file = file[key]
-        except (KeyError, IndexError, TypeError):
+        except KeyError, IndexError, TypeError:
             return None
     return file
 

@@ -319,7 +319,7 @@ def test_column_of_wrong_type_is_rejected(tmp_path: Path, columns: Data, log: Da
         ("below", "this data file does not exist"),
         ("map.yaml", "a .csv, .xlsx or .parquet file is required, found map.yaml"),
         ("a\0b.csv", "the data file cannot be found"),
-        ("x" * 5000, "does not exist" if sys.version_info >= (3, 14) else "the data file cannot be found"),
+        ("x" * 5000, "does not exist"),
         ("", "this data file does not exist"),
         ("empty.csv", "the data file is empty"),
         ("header.csv", "the data file has no rows"),
@@ -467,7 +467,6 @@ def test_load_of_recorded_arrivals_is_mean_over_days(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_loading_map_imports_neither_scipy_nor_matplotlib() -> None:
     import subprocess
-    import sys
 
     code = (
         "import sys; from tests.support.example_map import EXAMPLE; from journeysim.journey import parse_journey;"

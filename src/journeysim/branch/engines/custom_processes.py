@@ -90,7 +90,7 @@ def check_processes(processes: Processes, options: Sequence[str]) -> Iterator[Pr
 def _takes_env_and_branch(process: Any) -> bool:
     try:
         inspect.signature(process).bind(None, None)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False
     return True
 

@@ -298,7 +298,7 @@ def read_files(
         try:
             ZoneInfo(zone)
             pl.Series([datetime(2027, 1, 4)]).dt.replace_time_zone(zone)  # noqa: DTZ001 (it gets one)
-        except (KeyError, OSError, ValueError, pl.exceptions.PolarsError):
+        except KeyError, OSError, ValueError, pl.exceptions.PolarsError:
             hint = "write it as Europe/Warsaw or Asia/Shanghai"
             problems.append(Problem("--timezone", 0, 0, "", "there is no such time zone", zone[:60], hint))
             zone = None

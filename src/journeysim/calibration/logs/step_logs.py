@@ -437,7 +437,7 @@ def is_exported_step_log(paths: Sequence[Path]) -> bool:
     """Return whether all the given files are logs of simulated steps written by journeysim."""
     try:
         return bool(paths) and all(set(_read_column_names(path)) >= _EXPORT_SIGNATURE for path in paths)
-    except (OSError, ValueError, DataFileError):
+    except OSError, ValueError, DataFileError:
         return False
 
 

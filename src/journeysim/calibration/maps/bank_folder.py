@@ -166,6 +166,6 @@ def _describe_lock_owner() -> str:
     """Return the current user name and host name."""
     try:
         user = getpass.getuser()
-    except (OSError, KeyError, ImportError):  # no user name in the environment or the system database
+    except OSError, KeyError, ImportError:  # no user name in the environment or the system database
         user = "?"
     return f"{user} ({platform.node()})"

@@ -115,7 +115,7 @@ def _add_verdict(verdict: AnyVerdict, path: Path | None) -> list[dict[str, Any]]
                 for month in months
                 if month["until"] < document["from"] or month["from"] > document["until"]
             ]
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             hint = "rename the file, and a new one will be written"
             raise InputError.at(
                 str(path), "this file does not contain earlier validation results", "", hint

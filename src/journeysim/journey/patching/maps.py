@@ -60,7 +60,7 @@ def _is_open_longer(document: Document, patches: Sequence[Patch]) -> bool:
         before, after = (
             Journey.model_validate(complete_map(use_typical_days(plan)).data) for plan in documents
         )
-    except (InputError, ValidationError):
+    except InputError, ValidationError:
         return False
     days = {*after.calendar.example_week, *before.open_dates, *after.open_dates}
     return any(True for day in days for _ in after.newly_open(before, day))

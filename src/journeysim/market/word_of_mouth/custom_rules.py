@@ -210,7 +210,7 @@ def _to_finite_floats(values: ArrayLike) -> FloatArray | None:
     """Convert values to a float array, or return None if any of them is not a finite number."""
     try:
         numbers = np.array(values, dtype=np.float64)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
     return numbers if np.isfinite(numbers).all() else None
 

@@ -125,7 +125,7 @@ class Cluster:
         try:
             present = self._client.nthreads() if self._client.status == "running" else None
             stalled = self._find_stalled_workers(present) if present else []
-        except (OSError, RuntimeError):
+        except OSError, RuntimeError:
             present = None
         if present is None:
             raise WorkersLostError(

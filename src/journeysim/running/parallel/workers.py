@@ -125,7 +125,7 @@ class WorkerExecutor(Executor):
                         raise EOFError
                     _send(worker.requests, packed)
                     result, error = pickle.loads(pickle.load(worker.responses))  # noqa: S301 -- from our child
-                except (OSError, EOFError, pickle.UnpicklingError):
+                except OSError, EOFError, pickle.UnpicklingError:
                     self._is_broken = True
                     result, error = None, BrokenExecutor("a worker process was lost")
                 except Exception as unreadable:  # noqa: BLE001 -- re-raised by Future.result

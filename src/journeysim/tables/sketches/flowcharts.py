@@ -120,7 +120,7 @@ def _parse_settings(text: str) -> dict[str, str]:
     entries = re.sub(r"\b(shape|label):(?! )", r"\1: ", entries)
     try:
         settings = yaml.load(f"{{{entries}}}", yaml.BaseLoader)  # noqa: S506 -- only texts
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return {}
     return {key: value for key, value in settings.items() if isinstance(value, str)}
 

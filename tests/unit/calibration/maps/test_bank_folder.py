@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import ntpath
-import sys
-from pathlib import PureWindowsPath
 
 import polars as pl
 import pytest
@@ -30,7 +28,7 @@ AWKWARD = [
 
 
 def is_reserved_on_windows(name):
-    return ntpath.isreserved(name) if sys.version_info >= (3, 13) else PureWindowsPath(name).is_reserved()
+    return ntpath.isreserved(name)
 
 
 @pytest.mark.parametrize("name", AWKWARD, ids=range(len(AWKWARD)))
