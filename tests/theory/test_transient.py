@@ -281,7 +281,7 @@ def test_priorities_preserve_the_overall_mean_wait():
 def test_one_class_with_patience_is_an_erlang_a_day():
     (kind,) = priority_day(8, [PriorityClass(40, 6, patience_mean_min=21)], 4)
     day = queue_day([Period(8, 40, 4)], 6, patience_mean_min=21).day
-    assert (kind.waited_fraction, kind.reneged_fraction, kind.wait_mean_min, kind.queue_length_mean) == (
+    assert (kind.waited_fraction, kind.abandonment_rate, kind.wait_mean_min, kind.queue_length_mean) == (
         pytest.approx((day.waited_fraction, day.reneged_fraction, day.wait_mean_min, day.queue_length_mean))
     )
 

@@ -15,7 +15,15 @@ import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
 from journeysim.answer.metric_columns import build_column
 from journeysim.catalogue.metric_table import list_metric_names, suggest_metric
+from journeysim.roster.search import staff
+from journeysim.roster.targets import Target
 from journeysim.scenario.effects.detection import find_option_effect
+from journeysim.search.branches import rank_branches
+from journeysim.search.budget import spend
+from journeysim.search.golden_point import golden
+from journeysim.search.selection import select
+from journeysim.search.texts.page import metric_column
+from journeysim.search.texts.sensitivity import unit_text
 from journeysim.utils.results import Result
 
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
@@ -114,9 +122,9 @@ def test_without_a_market_the_suggestion_is_a_metric_of_visits_or_asks_for_one()
         lambda run, name: report.retention_against_staffing(run, metric=name),
         lambda run, name: report.retention_against_staffing(run, cost=name),
         lambda run, name: report.gains_by_world(run, name),
-        lambda run, name: search.select(run.scenario, name, search.SelectionRule(lead=0.1)),
+        lambda run, name: select(run.scenario, name, search.SelectionRule(lead=0.1)),
         lambda run, name: search.sensitivity(run.scenario, name),
-        lambda _, name: search.metric_column(name),
+        lambda _, name: metric_column(name),
         lambda _, name: town(replications={"until": {name: 0.1}}),
     ],
 )
@@ -134,7 +142,7 @@ def test_text_and_figures_show_nps_from_minus_100_to_100_and_tables_keep_the_fra
     for metric in ("net_promoter_score", "visit_promoter_score"):
         shown = build_column(metric)
         assert shown.factor == 100
-        assert "%" not in shown.heading + search.unit_text(shown, difference=False)
+        assert "%" not in shown.heading + unit_text(shown, difference=False)
 
 
 @pytest.mark.parametrize(("written", "meant"), [(33, "0.33"), (-12.5, "-0.125")])
@@ -148,11 +156,11 @@ def test_an_nps_on_its_usual_scale_gets_a_hint_that_works(written, meant):
 @pytest.mark.parametrize(
     "call",
     [
-        lambda scenario: search.select(scenario, "zzz", search.SelectionRule(lead=1)),
+        lambda scenario: select(scenario, "zzz", search.SelectionRule(lead=1)),
         lambda scenario: search.sensitivity(scenario, "zzz"),
-        lambda scenario: search.golden(scenario, fresh=1),
-        lambda scenario: search.spend(scenario, -1),
-        lambda scenario: search.staff(scenario, [search.Target(0.8, 10, "nowhere")]),
+        lambda scenario: golden(scenario, fresh=1),
+        lambda scenario: spend(scenario, -1),
+        lambda scenario: staff(scenario, [Target(0.8, 10, "nowhere")]),
     ],
 )
 def test_searches_warn_that_they_ignore_variants(call):
@@ -208,7 +216,7 @@ def test_a_ranking_of_branches_warns_that_it_ignores_variants(tmp_path):
         pytest.warns(InputWarning, match="ignores the scenario's variants"),
         pytest.raises(InputError, match="budget"),
     ):
-        search.rank_branches(question, budget=1000)
+        rank_branches(question, budget=1000)
 
 
 def test_runs_and_comparisons_are_compared_by_value(run, market):

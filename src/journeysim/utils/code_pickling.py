@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import io
+import marshal
 import sys
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import Any
 
 import cloudpickle
@@ -68,6 +69,8 @@ class _CopyPickler(cloudpickle.Pickler):  # type: ignore[misc]
     def reducer_override(self, value: Any) -> Any:
         if isinstance(value, ModuleType) and value in self._modules:
             return ModuleType, (value.__name__,)
+        if isinstance(value, CodeType):  # cloudpickle would drop the file's name, which errors must show
+            return marshal.loads, (marshal.dumps(value),)
         if isinstance(value, cached_property) or (
             isinstance(value, _CACHED_FUNCTION) and value.__module__ in self._homes
         ):

@@ -34,6 +34,8 @@ _RESERVED_IN_RUN = (
     "lock",
 )
 """The names that a run would take for its own files, even if it has none of that name yet."""
+_FIRST_HEADINGS = (b"option", b"variant")
+"""How a table of results begins."""
 _STORED_IN_RUN = ("chunks/*", "files/*", "tables/*.parquet", "questions/*.json")
 
 
@@ -106,18 +108,17 @@ def _follow_links(path: Path) -> Path:
 
 
 def _is_same_file(output: Path, source: Path) -> bool:
-    """Return whether an output is the source or, if that is a saved run's copy, its original."""
+    """Return whether an output is the source or, if that is a saved run's copy, may be its original."""
     try:
         may_be_copy = output.name == source.name and _is_part_of_run(source.absolute())
-        return output.samefile(source) or (may_be_copy and _read_heading(output) == _read_heading(source))
+        return output.samefile(source) or (may_be_copy and not _is_table_of_results(output))
     except OSError:
         return False
 
 
-def _read_heading(path: Path) -> bytes:
-    """Return a file's first line, by which a table is recognised even after its rows have changed."""
+def _is_table_of_results(path: Path) -> bool:
     with path.open("rb") as stream:
-        return stream.readline().strip().removeprefix(codecs.BOM_UTF8)
+        return stream.readline().removeprefix(codecs.BOM_UTF8).startswith(_FIRST_HEADINGS)
 
 
 def _is_part_of_run(path: Path) -> bool:

@@ -64,7 +64,7 @@ SMALL: dict[str, Any] = {
             "stage": "Transact",
             "queue": "machine_line",
             "service_time": {"exponential": {"mean": "1 min"}},
-            "reason": "product",
+            "blame": "product",
             "failure_rate": 0.05,
         },
     },

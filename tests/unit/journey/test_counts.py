@@ -26,7 +26,7 @@ WEEK = {"mon-wed": "08:30-10:00"}
 
 
 def read(folder: Path, tellers: Data | None = None, **sections: Any) -> Journey:
-    data = branch(tellers, **{"days": {}, "hours": WEEK, **sections})
+    data = branch(tellers, **{"day_types": {}, "hours": WEEK, **sections})
     return parse_journey(to_text(data), "map.yaml", folder)
 
 

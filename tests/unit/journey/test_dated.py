@@ -292,7 +292,7 @@ def test_dated_appointments_add_load_only_on_their_dates(folder: Folder) -> None
     # One hour has 10 appointments and 2 walk-in customers, at 10 min each.
     overload = "the workload exceeds staff capacity at desk, 2.00 times capacity from 16:00 to 17:00"
     assert folder.warnings(data) == [f"{overload} on days with appointments"]
-    data["days"], data["staff"]["advisers"]["absent"] = {"busy day": "12th"}, {"busy day": 0}
+    data["day_types"], data["staff"]["advisers"]["absent"] = {"busy day": "12th"}, {"busy day": 0}
     assert folder.warnings(data) == [f"{overload} on busy day"]
     calendar = format_calendar(folder.read(data), MONDAY).splitlines()
     assert [line.split("customers")[0].split()[-1] for line in calendar[:5]] == ["16"] * 5

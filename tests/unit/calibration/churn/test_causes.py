@@ -23,10 +23,12 @@ FIRST_DAY, LAST_DAY = date(2019, 1, 1), date(2024, 12, 31)
 def list_customers(term_days, *, joining_days=1800, since=FIRST_DAY, early=0.0, at_once=0.0, size=1500):
     """Return customers of whom a fifth leave each year after a term, and those who left since a date."""
     rng = np.random.default_rng(4)
-    joined = np.datetime64(FIRST_DAY) + np.arange(size) * joining_days // size
+    joined = np.datetime64(FIRST_DAY) + (np.arange(size) * joining_days // size).astype("timedelta64[D]")
     stay = term_days + rng.exponential(365 / 0.223, size) * (rng.random(size) >= at_once)
     stay = np.where(rng.random(size) < early, rng.uniform(1, term_days + 1, size), stay)
-    rows = pl.DataFrame({"joined": joined, "left": joined + stay.astype(int)}).filter(pl.col("left") >= since)
+    rows = pl.DataFrame({"joined": joined, "left": joined + stay.astype("timedelta64[D]")}).filter(
+        pl.col("left") >= since
+    )
     return rows.with_columns(pl.when(pl.col("left") <= LAST_DAY).then("left"))
 
 

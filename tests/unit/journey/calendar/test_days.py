@@ -26,7 +26,7 @@ def branch(tellers: Data | None = None, **sections: Any) -> Data:
     """Return a one-counter map, with the given tellers and sections replacing the defaults."""
     return {
         "journey": "Days",
-        "days": NAMES,
+        "day_types": NAMES,
         "hours": HOURS,
         "segments": {"all": {"share": 1}},
         "needs": {"cash": {"share": 1, "start": "counter"}},
@@ -105,14 +105,16 @@ def test_weekdays_are_parsed_in_common_notations(written: str, key: str) -> None
 
 def test_day_names_can_be_chinese_weekdays_or_contain_chinese_commas() -> None:
     names = {"周末": "周六、周日", "春节、元宵": "2027-02-06..2027-02-12", "周一": "mon"}
-    journey = read(days=names, hours={"周一至周六": "09:00-17:00", "周末": "休息", "春节、元宵": "closed"})
+    journey = read(
+        day_types=names, hours={"周一至周六": "09:00-17:00", "周末": "休息", "春节、元宵": "closed"}
+    )
     assert [journey.hours_on(date(2027, 2, day)) is None for day in (5, 6, 8, 13, 15)] == [
         False, True, True, True, False
     ]  # fmt: skip
 
 
 def test_day_name_defined_in_map_overrides_built_in_meaning() -> None:
-    journey = read(days={"周三": "15th"}, hours={"周一至周六": "09:00-17:00", "周三": "休息"})
+    journey = read(day_types={"周三": "15th"}, hours={"周一至周六": "09:00-17:00", "周三": "休息"})
     assert journey.hours_on(date(2027, 2, 15)) is None
     assert journey.hours_on(date(2027, 2, 17)) is not None
 
@@ -271,14 +273,14 @@ def test_absences_reduce_count() -> None:
 SHIFT = {"people": 1, "on": "fri", "hours": "09:00-15:00"}
 
 REFUSED: dict[str, tuple[Data, str]] = {
-    "reserved name": ({"days": {"mon": ["2027-01-04"]}, "hours": {"mon-fri": "09:00-17:00"}}, "days.mon: this name is reserved or already in use, found mon, hint: choose another name"),
-    "number": ({"days": {**NAMES, "rent": [10]}}, ("days.rent[1]: this is not a recognised day or a name defined under day_types, found 10, hint: write "
+    "reserved name": ({"day_types": {"mon": ["2027-01-04"]}, "hours": {"mon-fri": "09:00-17:00"}}, "day_types.mon: this name is reserved or already in use, found mon, hint: choose another name"),
+    "number": ({"day_types": {**NAMES, "rent": [10]}}, ("day_types.rent[1]: this is not a recognised day or a name defined under day_types, found 10, hint: write "
         "10th for the day of the month")),
-    "self-reference": ({"days": {**NAMES, "rent": ["rent"]}}, "days.rent: this is not a recognised day or a name defined under day_types, found rent"),
-    "last working day": ({"days": {**NAMES, "rent": "last working day"}}, ("days.rent: this is not a recognised day or a name defined under day_types, found last working day, "
+    "self-reference": ({"day_types": {**NAMES, "rent": ["rent"]}}, "day_types.rent: this is not a recognised day or a name defined under day_types, found rent"),
+    "last working day": ({"day_types": {**NAMES, "rent": "last working day"}}, ("day_types.rent: this is not a recognised day or a name defined under day_types, found last working day, "
         "hint: write last day or before, which means the last day of the month, or the previous working day "
         "if the branch is closed then")),
-    "month": ({"days": {**NAMES, "rent": "august"}}, ("days.rent: this is not a recognised day or a name defined under day_types, found august, hint: write "
+    "month": ({"day_types": {**NAMES, "rent": "august"}}, ("day_types.rent: this is not a recognised day or a name defined under day_types, found august, hint: write "
         "2027-08-01..2027-08-31")),
     "date with dots": ({"hours": {**HOURS, "24.12.2027": "closed"}}, ('hours."24.12.2027": this is not a recognised day or a name defined under day_types, found 24.12.2027, '
         "hint: write 2027-12-24")),
@@ -363,7 +365,7 @@ def test_overload_warning_names_affected_days(pension_day: str) -> None:
 
     def found(**change: Any) -> list[str]:
         days = {"pension day": pension_day}
-        return warnings(days=days, hours=hours, arrivals={**arrivals, **change})
+        return warnings(day_types=days, hours=hours, arrivals={**arrivals, **change})
 
     assert found() == [f"{overload} 1.35 times capacity from 16:00 to 17:00 on pension day, {queue_up}"]
     assert found(scale=1.2) == [

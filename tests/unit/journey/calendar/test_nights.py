@@ -24,7 +24,7 @@ NIGHTS = {"thu-fri": "22:00-02:00"}
 def read(folder: Path, text: str, tellers: Data | None = None, **arrivals: Any) -> Journey:
     (folder / "t.csv").write_text(text, encoding="utf-8")
     sections = {"arrivals": arrivals} if arrivals else {}
-    return parse_journey(to_text(branch(tellers, days={}, hours=NIGHTS, **sections)), "map.yaml", folder)
+    return parse_journey(to_text(branch(tellers, day_types={}, hours=NIGHTS, **sections)), "map.yaml", folder)
 
 
 COUNTS = {
@@ -88,7 +88,7 @@ def test_excel_midnight_is_read_as_timestamp(tmp_path: Path) -> None:
             sheet.write(number, 1, people)
     columns = {"file": "t.xlsx", "time": "at", "count": "people"}
     arrivals = {"counts": {"file": "t.xlsx"}}
-    data = branch({"count": columns}, days={}, hours={"thu": "22:00-02:00"}, arrivals=arrivals)
+    data = branch({"count": columns}, day_types={}, hours={"thu": "22:00-02:00"}, arrivals=arrivals)
     journey = parse_journey(to_text(data), "map.yaml", tmp_path)
     assert journey.roster_on("tellers", THURSDAY) == ((1320, 1), (1380, 2), (1440, 3), (1500, 4))
     assert journey.per_hour_on(THURSDAY) == ((1320, 1), (1380, 2), (1440, 3), (1500, 4), (1560, 0))
@@ -99,7 +99,7 @@ def test_roster_end_at_midnight_does_not_start_next_day(tmp_path: Path) -> None:
     rows = "at,n\n2027-02-04 18:00,1\n2027-02-05 00:00,0\n2027-02-05 18:00,2\n2027-02-12 00:00,0\n"
     (tmp_path / "t.csv").write_text(rows)
     tellers = {"count": {"file": "t.csv", "time": "at", "count": "n"}}
-    data = branch(tellers, days={}, hours={"thu-fri": "18:00-24:00"})
+    data = branch(tellers, day_types={}, hours={"thu-fri": "18:00-24:00"})
     journey = parse_journey(to_text(data), "map.yaml", tmp_path)
     assert {journey.roster_on("tellers", FRIDAY + timedelta(weeks=week)) for week in range(3)} == {
         ((1080, 2),)

@@ -85,7 +85,9 @@ def test_follow_up_contact_counts_in_case_but_not_visit() -> None:
 def test_failed_before_resets_between_visits() -> None:
     again = to("end", when={"failed_before": True})
     points = {
-        "first": point("line", again, to("first", 0.5, after="1 day"), LEAVE, fails=0.5, if_failed="middle")
+        "first": point(
+            "line", again, to("first", 0.5, after="1 day"), LEAVE, failure_rate=0.5, if_failed="middle"
+        )
     }
     points["middle"] = point("line", to("first", 0.4, after="1 day"), to("first"))
     points["end"] = point("line")
@@ -145,7 +147,7 @@ def test_case_that_never_ends_without_waits_is_rejected(rules: list[Data]) -> No
 
 
 def test_case_that_never_ends_after_failure_is_rejected() -> None:
-    points = {"first": point("line", fails=0.1, if_failed="second")}
+    points = {"first": point("line", failure_rate=0.1, if_failed="second")}
     points["second"] = point("line", to("second", after="1 day"))
     (problem,) = problems(branch(points))
     assert (
@@ -183,7 +185,7 @@ def test_after_accepts_duration_or_distribution() -> None:
 
 def test_wrap_up_and_held_time_count_as_work() -> None:
     points = {
-        "desk": point("line", to("approval", 0.5, keep_server=True), LEAVE, minutes=2, fails=0.2),
+        "desk": point("line", to("approval", 0.5, keep_server=True), LEAVE, minutes=2, failure_rate=0.2),
         "approval": point("back", minutes=5, lane="back"),
     }
     data = branch(points, {"line": {}, "back": {}}, per_hour=20)

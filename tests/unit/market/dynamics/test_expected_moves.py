@@ -83,7 +83,7 @@ def test_programmes_by_hand():
     assert_allclose(treated.churn[:2], plain.churn[:2])
     assert_allclose(treated.churn[2:].sum(axis=0), [0.8 * switches[0], joins])
     customers = model.compute_expected_flows().before
-    programmes = {"call": Programme(win_back=0.2), "reward": Programme(referral=0.1)}
+    programmes = {"call": Programme(win_back=0.2), "reward": Programme(referral_conversion_rate=0.1)}
     counts = model.count_treated(treatment, customers, programmes)
     assert counts == pytest.approx({"call": switches[0], "reward": joins})
 
