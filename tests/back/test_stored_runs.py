@@ -235,3 +235,66 @@ def test_stored_paths_have_the_current_names(tmp_path):
     document = journeysim.open_run(folder).document
     assert document["decision"]["caveats"][0]["key"] == "behaviour.churn.annual_rate"
     assert document["options"][1]["break_even"]["effects"] == [{"effect": "churn_factor"}]
+
+
+def save_as_earlier(folder, *arguments):
+    """Run a command, and mark the runs that it saves as those of the previous results version."""
+    done = command("run", *arguments, "--replications", "2", "--days", "6", "--jobs", "1", folder=folder)
+    for file in folder.glob("runs/**/run.json"):
+        file.write_text(json.dumps(json.loads(file.read_bytes()) | {"results": RESULTS - 1}))
+    (run,) = folder.glob("runs/*/run.json")
+    return run.parent, done.stdout
+
+
+DESK = """\
+journey: Desk
+hours: {mon-fri: 09:00-12:00}
+arrivals: 22 per hour
+patience: 15 min
+staff: {tellers: {count: 2, cost_per_hour: 20}}
+touchpoints:
+  counter: {served_by: tellers, service_time: 5 min}
+"""
+
+
+@pytest.mark.slow
+def test_suggested_options_keep_their_stored_answer_and_come_back_in_a_rerun(tmp_path):
+    (tmp_path / "desk.yaml").write_text(DESK)
+    run, first = save_as_earlier(tmp_path, "desk.yaml")
+    shown = command("run", str(run), folder=tmp_path).stdout
+    assert "This is the answer that it stored." in shown
+    assert "One more teller" in shown
+    assert command("report", str(run), folder=tmp_path).returncode == 0
+    again = command("run", str(run / "scenario.yaml"), "--runs-dir", "new", "--jobs", "1", folder=tmp_path)
+    assert again.stdout.splitlines()[:5] == first.splitlines()[:5]
+
+
+@pytest.mark.slow
+def test_stored_costs_of_options_with_other_days_stay_daily(tmp_path):
+    (tmp_path / "desk.yaml").write_text(DESK)
+    options = "{Today: {}, Closed: {set: {hours.fri: closed}}}"
+    (tmp_path / "days.yaml").write_text(f"scenario: Days\njourney: desk.yaml\noptions: {options}\n")
+    run, _first = save_as_earlier(tmp_path, "days.yaml")
+    table = squash(command("run", str(run), "--table", "differences", folder=tmp_path).stdout)
+    assert "weekly" not in table
+    assert squash("cover only each option's own open days") in table
+
+
+@pytest.mark.parametrize("ask", ["reneged_fraction by hour", ["reneged_fraction by hour", "wait"]])
+def test_a_former_metric_in_a_question_opens(ask, tmp_path):
+    folder = copy_run("a-desk-in-1-3", tmp_path)
+    file = folder / "scenario.yaml"
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_bytes()) | {"ask": ask}, sort_keys=False))
+    assert len(journeysim.open_run(folder).notes) == 1
+    scenario = journeysim.load_scenario(file)
+    assert "abandonment_rate by hour" in str(scenario.settings["ask"])
+    assert "reneged_fraction by hour is now abandonment_rate by hour" in scenario.warnings[0].problem
+
+
+def test_the_result_of_a_search_is_completed_to_that_of_a_run(tmp_path):
+    folder = copy_run("a-desk-in-1-3", tmp_path)
+    options = [{"name": name, "replications": 2, "behind": 1.5} for name in ("Today", "Second cashier")]
+    (folder / "result.json").write_text(json.dumps({"options": options, "best": "Today"}))
+    document = journeysim.open_run(folder).document
+    assert (document["best"], document["engine"]) == ("Today", "compiled")
+    assert document["options"][0].keys() >= {"behind", "metrics"}

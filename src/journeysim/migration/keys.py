@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from journeysim.migration.metrics import RENAMED_METRICS
+from journeysim.migration.metrics import RENAMED_METRICS, rename_in_question
 from journeysim.utils.dotted_paths import PATH_PART
 
 FORMER_KEYS: Mapping[str, Mapping[str, str]] = {
@@ -74,6 +74,8 @@ REMOVED_KEYS: Mapping[str, Mapping[str, str]] = {
 }
 """For each section, the keys that no longer exist, with any parameters that do their work today."""
 
+QUESTIONS = ".Question"
+"""The section of one question or a list of them, which can name metrics."""
 _CHANGES = dict.fromkeys(("set", "set_before", "add", "remove"), ".Change")
 _MODELS = {"journey": "Journey", "behaviour": "Behaviour", "market": "MarketFile"}
 _SUBSECTIONS: Mapping[str, Mapping[str, str]] = {
@@ -112,6 +114,7 @@ _SUBSECTIONS: Mapping[str, Mapping[str, str]] = {
         "options": "*OptionFile",
         "variants": "*VariantFile",
         "grid": ".Change",
+        "ask": QUESTIONS,
     },
     "LessonFile": {**_MODELS, "today": "SideFile", "changed": "SideFile"},
     "Change": {**_MODELS, "branches": "*Journey"},
@@ -147,6 +150,8 @@ def look_up_key(section: str, key: Any) -> KeyStatus:
     """Return what has become of a key in a section, given any name. A list index stays in the section."""
     if not isinstance(key, str):
         return KeyStatus(key, section)
+    if section == QUESTIONS:
+        return KeyStatus(rename_in_question(key))
     if section.startswith("*"):
         return KeyStatus(key, section[1:])
     if section.startswith("."):

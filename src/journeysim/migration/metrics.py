@@ -5,6 +5,7 @@ If you rename a metric, add it to `RENAMED_METRICS`. If you change its meaning, 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
@@ -22,6 +23,11 @@ _VISIT_METRICS = {"satisfied_fraction": "good_visits_fraction", "net_promoter_sc
 _VISIT_METRICS_RENAMED_SINCE = 4
 CUSTOMER_SCOPES = ("all", "segment")
 """The scopes in which a market's run has always used those old names for customers."""
+
+
+def rename_in_question(text: str) -> str:
+    """Return a question, such as ``worth_3_years by branch``, with today's names of metrics."""
+    return re.sub(r"\w+", lambda word: RENAMED_METRICS.get(word[0], word[0]), text)
 
 
 def find_current_names(results: int, *, of_customers: bool) -> Mapping[str, str]:

@@ -7,10 +7,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from journeysim.answer.earlier.reading import read_any_run
 from journeysim.answer.estimates.comparison import SERVICE_LEVEL
 from journeysim.answer.estimates.peak_hours import has_worst_hour
 from journeysim.answer.finished_run import run_scenario
-from journeysim.answer.run_result import Run, read_run
+from journeysim.answer.run_result import Run
 from journeysim.answer.short.answer import rank_rows
 from journeysim.answer.short.description import describe_weakest_steps
 from journeysim.errors import InputError
@@ -68,7 +69,7 @@ def load_suggested_options(run: Run) -> Run:
 def open_suggested_options(run: Run) -> Run | None:
     """Open the separate run in which staffing changes were suggested for a map, if there is one."""
     results = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
-    return read_run(results[-1].parent) if results else None
+    return read_any_run(results[-1].parent) if results else None
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:

@@ -95,8 +95,14 @@ class EarlierRun(Run):
     def recommendation(self) -> dict[str, Any]:
         """The stored recommendation, with the verdict of the search that made the run, if one did."""
         stored: dict[str, Any] = self._stored.document["recommendation"]
-        of_search = self._stored.search_answers.get(get_language(), {})
-        return stored | {key: value for key, value in of_search.items() if key in stored}
+        if not (of_search := self._stored.search_answers.get(get_language())):
+            return stored
+        # The run's own reasons and notes argue for the verdict that the search has replaced.
+        return (
+            stored
+            | {"reasons": [], "main_notes": []}
+            | {key: value for key, value in of_search.items() if key in stored}
+        )
 
     @cached_property
     def answers(self) -> dict[str, str]:
@@ -130,9 +136,10 @@ class EarlierRun(Run):
     def document(self) -> dict[str, Any]:
         """The stored result, with the folder in which the run now lies."""
         stored = dict(self._stored.document)
-        if not stored["options"]:
+        if "engine" not in stored:  # the run never finished, or a search stored its own result instead
+            by_name = {each["name"]: each for each in stored["options"]}
             stored = RunData.document.fget(self) | stored  # type: ignore[attr-defined]
-            stored["options"] = list(map(serialise_option, self.options))
+            stored["options"] = [by_name.get(each.name, {}) | serialise_option(each) for each in self.options]
         return stored | {"run": str(self.folder), "recommendation": self.recommendation}
 
 

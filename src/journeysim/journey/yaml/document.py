@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from journeysim.errors import Problem
 from journeysim.language import lazy_format
 from journeysim.migration.key_notes import FormerKey
-from journeysim.migration.keys import KeyStatus, find_file_section, look_up_key, look_up_keys
+from journeysim.migration.keys import QUESTIONS, KeyStatus, find_file_section, look_up_key, look_up_keys
 
 Loc = tuple[str | int, ...]
 """The location of a value in a document, as the sequence of keys and list indices that lead to it."""
@@ -182,6 +182,9 @@ class _Translator:
         """Return the data at a location with today's keys."""
         if isinstance(data, list | tuple) and section:
             return self._translate_items(data, section, loc, as_written)
+        if isinstance(data, str) and section == QUESTIONS:
+            self._adopt(data, status := look_up_key(section, data), loc, as_written)
+            return status.current
         if not (isinstance(data, Mapping) and section):
             return data
         entries: dict[Any, Any] = {}
