@@ -136,3 +136,19 @@ def test_older_run_is_checked_as_far_as_it_has_checksums():
     flip_bit(chunk)
     with pytest.raises(InputError, match="simulate the damaged part"):
         journeysim.open_run(folder)
+
+
+def test_export_gives_a_stored_table_under_its_default_name_if_a_data_file_is_lost():
+    folder = run().folder
+    (folder / "files/log.csv").unlink()
+    done = command("export", str(folder), "--table", "summary", "--format", "csv")
+    assert "this file of the run is missing" in done.stderr
+    assert "wait_mean_min" in (folder / "exports/summary.csv").read_text(encoding="utf-8")
+
+
+def test_a_run_that_has_lost_its_checksums_is_not_shown_as_sound():
+    folder = run().folder
+    (folder / "checksums.txt").unlink()
+    done = command("run", str(folder))
+    assert done.returncode == 2
+    assert "checksums.txt: this file of the run is missing" in done.stderr

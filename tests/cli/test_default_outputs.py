@@ -172,6 +172,32 @@ def test_folder_of_1_3_is_refitted_in_place_with_the_users_data_files(run, monke
 
 
 @pytest.mark.slow
+def test_new_folder_without_its_receipts_is_not_taken_for_one_of_1_3(run):
+    run("fit tickets.csv")
+    edited = {name: append(name) for name in ("my-branch-recorded.yaml", "my-branch-roster.csv")}
+    Path("my-branch-roster.csv").write_text(roster := edited["my-branch-roster.csv"].replace("# mine", ""))
+    shutil.rmtree(RECEIPTS_FOLDER)
+    run("fit tickets.csv")
+    assert Path("my-branch-roster.csv").read_text() == roster
+    assert Path("my-branch-recorded.yaml").read_text() == edited["my-branch-recorded.yaml"]
+
+
+@pytest.mark.slow
+def test_folder_of_1_3_renews_its_backup_and_keeps_a_file_that_its_map_dropped(run, monkeypatch):
+    monkeypatch.chdir("fitted")
+    shutil.copy("my-branch.yaml", "my-branch-before.yaml")
+    shutil.copy("my-branch-roster.csv", "hr.csv")
+    text = Path("my-branch.yaml").read_text().replace("my-branch-roster.csv", "hr.csv")
+    Path("my-branch.yaml").write_text(text)
+    own = append("my-branch-roster.csv")
+    run("fit tickets.csv")
+    assert (Path("my-branch-before.yaml").read_text(), Path("my-branch-roster.csv").read_text()) == (
+        text,
+        own,
+    )
+
+
+@pytest.mark.slow
 def test_verdicts_of_1_3_are_extended(run):
     history = Path("fitted/my-branch-validation.json")
     history.write_text(history.read_text().replace("2027-03", "2027-02"))

@@ -14,9 +14,10 @@ from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.errors import InputError, InputWarning, JourneySimError, Problem
 from journeysim.language import lazy_format, translate_lazy
 from journeysim.running.storage.changed_files import describe_changed_inputs
-from journeysim.running.storage.store import DamagedRunError, RunFolder, read_chunk
+from journeysim.running.storage.store import EXPORTS_FOLDER, DamagedRunError, RunFolder, read_chunk
 from journeysim.tables.csv_files import write_csv
-from journeysim.utils.files import write_parquet
+from journeysim.utils.default_outputs import claim_output
+from journeysim.utils.files import make_folder, write_parquet
 
 _MISFITS = (JourneySimError, LookupError, ValueError, pl.exceptions.PolarsError)
 """What reading a run raises if its inputs no longer load, or no longer fit its results."""
@@ -57,7 +58,7 @@ class StoredTables:
     def export(self, to: str, file: Path | None, table: str | None, option: str | None) -> Path:
         """Write a table, or one option's rows of it, to a CSV or Parquet file, and return the file."""
         name = table or "steps"
-        if file is None or to not in ("csv", "parquet") or name not in self.names:
+        if to not in ("csv", "parquet") or name not in self.names:
             arguments = f"--table {name if name in self.names else 'summary'} -o table.csv"
             raise InputError(
                 [replace(self._describe_limit(""), hint=lazy_format("for example {}", arguments))]
@@ -68,8 +69,11 @@ class StoredTables:
         if rows.is_empty() and option is not None:
             raise InputError.at("--option", "no option has this name", option)
         write = write_csv if to == "csv" else write_parquet
-        write(file, rows)
-        return file
+        if file is None:
+            make_folder(self.folder / EXPORTS_FOLDER)
+        with claim_output(self.folder / EXPORTS_FOLDER / f"{name}.{to}", file) as path:
+            write(path, rows)
+        return path
 
     def _describe_limit(self, asked: str) -> Problem:
         problem = lazy_format(

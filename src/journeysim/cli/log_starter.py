@@ -33,6 +33,7 @@ from journeysim.language import (
     translate_lazy,
     use_language,
 )
+from journeysim.utils.default_outputs import KEEP_RECEIPTS_ADVICE
 from journeysim.utils.text_tables import DataTable, wrap_text
 from journeysim.utils.units import format_time
 
@@ -54,6 +55,7 @@ class LogStarter:
         above = [
             "# " + _("A starter map from {}. Its hours and arrivals are measured.").format(sources),
             "# " + _("Values not found in the records are marked {}.").format(_("ASSUMED")),
+            "# " + _(KEEP_RECEIPTS_ADVICE),
             "",
         ]
         entries = [make_entry("journey", format_yaml_key(name), above=above)]

@@ -3,24 +3,31 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
+from journeysim.utils.default_outputs import RECEIPTS_FOLDER
 from journeysim.utils.files import read_json_object, read_text_leniently
 
 _DATA_FILE = re.compile(r'file: "?([^"\n]+?-(?:arrivals|patience|roster)\.csv)')
 
 
-def list_fitted_files(map_path: Path, fitted_text: str) -> set[Path]:
-    """Return the data files of a fitted map, and the map of the recorded days if it uses them too.
+def list_fitted_files(map_path: Path, fitted_text: str, companions: Iterable[Path]) -> set[Path]:
+    """Return the files of a fitted map that count as outputs although they have no receipt.
 
-    ``fitted_text`` is the map as the fit wrote it.
+    These are the data files to which it still refers, the map of the recorded days if that uses them too, and
+    its ``companions``. ``fitted_text`` is the map as the fit wrote it.
     """
+    if RECEIPTS_FOLDER in fitted_text:  # which the header of every newer map mentions
+        return set()
     names = _find_data_files(fitted_text)
+    if map_path.exists():
+        names &= _find_data_files(read_text_leniently(map_path))
     files = {map_path.parent / name for name in names}
     recorded = map_path.with_stem(f"{map_path.stem}-recorded")
     if names & _find_data_files(read_text_leniently(recorded)):
         files.add(recorded)
-    return files
+    return files | set(companions)
 
 
 def _find_data_files(map_text: str) -> set[str]:

@@ -50,6 +50,7 @@ from journeysim.report.event_log import (
     scan_steps,
 )
 from journeysim.roster.tables import build_roster_table
+from journeysim.running.storage.store import EXPORTS_FOLDER
 from journeysim.scenario.questions.measures import RecordQuestion
 from journeysim.scenario.scenario import Option
 from journeysim.tables.csv_files import write_csv
@@ -58,8 +59,6 @@ from journeysim.utils.default_outputs import claim_output
 from journeysim.utils.files import make_folder, replace_atomically
 from journeysim.utils.overwriting import check_output
 
-EXPORTS_FOLDER = "exports"
-"""Default folder for exports, inside the run's folder."""
 STEPS_TABLE = "steps"
 ROSTER_TABLE = "roster"
 TABLES = (*RESULT_TABLES, *RECORD_TABLES)

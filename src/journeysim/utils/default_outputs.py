@@ -19,10 +19,11 @@ from itertools import count
 from pathlib import Path
 
 from journeysim.errors import InputWarning, StoppedEarly
-from journeysim.language import lazy_format, translate_lazy
+from journeysim.language import gettext_noop, lazy_format, translate_lazy
 from journeysim.utils.files import delete_file, make_folder, write_atomically
 
 RECEIPTS_FOLDER = ".journeysim"
+KEEP_RECEIPTS_ADVICE = gettext_noop("Keep the hidden folder .journeysim with this map and its files.")
 _RECEIPT_SUFFIX = ".sha256"
 _CHECKSUM = re.compile(rb"[0-9a-f]{64}")
 _BLOCK_BYTES = 1 << 20

@@ -33,8 +33,10 @@ FILES = {
     "steps.csv": "from,agents,lead\n09:00,2,SECRET\n12:00,1,SECRET\n",
     "roster.csv": "name,mon,tue,wed,thu,fri,phone\n"
     "Anna (SECRET),9-17,leave,9-17,9-17,9-17,SECRET\nSECRET Bob,1-5,9-17,1-5,1-5,1-5,SECRET\n",
-    "ties.csv": "source,target,weight,note\na,b,1,SECRET\nb,c,3,SECRET\n",
-    "people.csv": "id,name\na,SECRET\nb,SECRET\nc,SECRET\n",
+    "ties.csv": "source,target,weight,note\nSECRETc,SECRETb,1,SECRET\nSECRETb,SECRETa,3,SECRET\n",
+    "people.csv": "id,name\nSECRETa,SECRET\nSECRETb,SECRET\nSECRETc,SECRET\n",
+    "calls.csv": "source,target\n13900000007,13900000002\n13900000002,13900000005\n",
+    "numbered.csv": "source,target\n70,20\n20,50\n",
 }
 FROM_LOG = {"arrivals": {"from_log": {"file": "log.csv", "time": "arrived"}}}
 DURATIONS = {"empirical": {"file": "log.csv", "column": "minutes", "unit": "min"}}
@@ -84,13 +86,47 @@ def test_report_does_not_quote_the_rows_that_warnings_show(tmp_path):
     assert not has_secret((tmp_path / "report.html").read_bytes())
 
 
-def test_network_keeps_only_its_ties_and_ids():
+def test_network_keeps_only_its_ties():
     network = {"file": "ties.csv", "nodes": {"file": "people.csv"}}
     scenario = load(market={"customers": 200, "months": 2, "network": network})
     again = reload_scenario(scenario.settings, scenario.files)
     assert not has_secret(*scenario.files.values())
     assert identify_run(again) == identify_run(scenario)
-    assert again.baseline_option.market.network.nodes.ids == ("a", "b", "c")
+    assert list(again.baseline_option.market.network.nodes.ids) == [0, 1, 2]
+
+
+@pytest.mark.parametrize(
+    ("file", "ids", "stored"),
+    [
+        ("calls.csv", {13900000002, 13900000005, 13900000007}, {0, 1, 2}),
+        ("numbered.csv", {20, 50, 70}, {20, 50, 70}),
+    ],
+)
+def test_numbered_people_give_the_same_results(file, ids, stored, tmp_path, monkeypatch):
+    monkeypatch.delenv("JOURNEYSIM_NO_REUSE")
+    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(tmp_path / "cache"))
+    scenario = load(market={"customers": 100, "months": 1, "warm_up_months": 1, "network": {"file": file}})
+
+    def simulate(what, **options):
+        return journeysim.run(what, replications=1, months=2, jobs=1, steps=False, **options)
+
+    def list_ids(run):
+        return {*run.network["source_node_id"], *run.network["target_node_id"]}
+
+    first = simulate(scenario, out="runs")
+    again = simulate(first.folder / "scenario.yaml", reuse=False)
+    assert again.metrics.equals(first.metrics)
+    assert list(map(list_ids, (first, journeysim.open_run(first.folder)))) == [ids, stored]
+    simulate(first.folder / "scenario.yaml")
+    assert ids <= set(simulate(scenario).customers["node_id"]) | list_ids(simulate(scenario))
+
+
+def test_ids_stay_if_the_scenario_lists_people():
+    event = {"date": "2027-01-10", "story": "bad", "first_viewers": [13900000005]}
+    market = {"customers": 100, "months": 2, "network": {"file": "calls.csv"}, "events": {"Video": event}}
+    scenario = load(market=market)
+    again = reload_scenario(scenario.settings, scenario.files)
+    assert again.baseline_option.market.events["Video"].first_viewers == [1]
 
 
 def test_variants_can_use_other_columns_and_files():

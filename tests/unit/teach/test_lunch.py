@@ -231,6 +231,21 @@ def test_game_survives_a_visit_to_the_next_lesson(lunch_document, tmp_path: Path
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("tables", [1, 2])
+def test_going_back_through_the_game_changes_no_plan(tables, shipped: Path, opened: Open) -> None:
+    page = opened(shipped.as_uri())
+    begin(page, tables, "3344" * tables)
+    go_to(page, "pension")
+    go_to(page, "monday")
+    plans = planned(page)
+    for key in ("h", *["PageUp"] * 25):
+        page.keyboard.press(key)
+        if step(page) == "room":
+            break
+    assert (step(page), planned(page)) == ("room", plans)
+
+
+@pytest.mark.slow
 def test_only_a_confirmed_new_game_erases_the_plans(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 2, "3344")

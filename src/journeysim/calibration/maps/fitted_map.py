@@ -61,7 +61,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.tables.csv_files import write_csv
-from journeysim.utils.default_outputs import claim_output
+from journeysim.utils.default_outputs import KEEP_RECEIPTS_ADVICE, claim_output
 from journeysim.utils.files import make_folder, write_atomically
 from journeysim.utils.overwriting import check_edit
 from journeysim.utils.units import FloatArray, format_time
@@ -209,6 +209,7 @@ class MapRenderer:
                 _("Ranges in the comments are 95% confidence intervals."),
                 _("Values not found in the records are marked {}.").format(_("ASSUMED")),
             ),
+            *self._format_comment(_(KEEP_RECEIPTS_ADVICE)),
             "",
         ]
         yield make_entry("journey", format_yaml_key(self.name), above=above)

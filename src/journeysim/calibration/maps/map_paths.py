@@ -60,11 +60,11 @@ def choose_map(default: Path) -> Path:
 def recognise_earlier_files(path: Path) -> FileTest:
     """Return a test for the files of a map whose last fit left no receipts."""
     copy, files = _find_copy(path), set[Path]()
-    if not has_receipt(copy):
-        if _FIT_HEADER.search(text := read_text_leniently(copy)):
-            files = {copy, *list_fitted_files(path, text)}
-        elif _FIT_HEADER.search(text := read_text_leniently(path)):
-            files = list_fitted_files(path, text)
+    texts = filter(_FIT_HEADER.search, map(read_text_leniently, (copy, path)))
+    if not has_receipt(copy) and (text := next(texts, None)):
+        companions = (copy, get_companion_path(path, "before"))
+        fitted = (each for each in companions if _FIT_HEADER.search(read_text_leniently(each)))
+        files = list_fitted_files(path, text, fitted)
     return lambda file: file in files
 
 

@@ -20,7 +20,7 @@ from journeysim.market.network.columns import (
     read_ids,
     unfold_ties,
 )
-from journeysim.market.network.copies import note_used_network, restore_network_table, restore_people
+from journeysim.market.network.copies import restore_network_table, restore_people
 from journeysim.market.network.edge_list import EdgeList, NetworkTable, build_edge_list
 from journeysim.market.network.graph_files import UnknownFormatError, parse_graph
 from journeysim.market.network.schema import NetworkForm
@@ -56,8 +56,7 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
         except DataFileError as fault:
             return None, [data_fault_to_problem(document, (*loc, "nodes"), fault)]
         edges = build_edge_list(ties, people, form.strong_from)
-        note_used_network(ties, people, document.attached)
-        return edges, []
+        return replace(edges, tables={"ties": ties, "people": people}), []
     except DataFileError as fault:
         return None, [data_fault_to_problem(document, loc, fault)]
     except InputError as error:

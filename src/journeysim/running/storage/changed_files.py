@@ -29,7 +29,8 @@ def find_changed_inputs(folder: Path, *, with_missing: bool = True) -> list[Path
         changed += find_changed_files(run, inputs)
         # An unfinished run may have stopped between a checksum and its file.
         if with_missing and (run / "result.json").exists():
-            changed += [path for path in inputs if not path.is_file()]
+            needed = [*inputs, run / CHECKSUMS_FILE] if (run / SPARE_SCENARIO_FILE).exists() else inputs
+            changed += [path for path in needed if not path.is_file()]
     return changed
 
 

@@ -14,6 +14,7 @@ from journeysim.journey.schema.hints.problems import make_problem
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.document import Document, Loc
 from journeysim.language import join_names, lazy_format
+from journeysim.market.network.copies import note_used_network
 from journeysim.market.network.edge_list import EdgeList
 from journeysim.market.network.files import read_edge_list
 from journeysim.market.network.graph import Network
@@ -249,7 +250,8 @@ def load_network(
         return None
     warnings += [fitted._build_problem(problem, hint=hint) for problem, hint in fitted.edges.warnings]
     warnings += [*doubts, *fitted._check_coverage(first_remedy)]
-    return fitted
+    note_used_network(edges, edges.list_persons(fitted.people), scenario)
+    return replace(fitted, edges=replace(fitted.edges, tables={}))
 
 
 def _fit_market(

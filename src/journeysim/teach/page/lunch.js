@@ -213,7 +213,8 @@ function stepRow(by) {
 const LUNCH_KEYS = {
   // Let the other half of the audience make a plan without having seen the result of the first.
   h: () => {
-    if (!isSingleTable()) return;
+    const steps = listSteps(lesson);
+    if (!isSingleTable() || steps.indexOf(state.step) > steps.indexOf("replan")) return;
     enterStep("replan");
     state.lunch.plans[1] = makeEmptyPlans();
     refreshScreen();
@@ -232,6 +233,11 @@ const PLANNING_SCREEN = {
   footnote: () =>
     formatMessage("show fingers: 1 for {first}, 4 for {last}", { first: formatLunchHour(0), last: formatLunchHour(3) }),
   begin: (isNew) => isNew && Object.assign(state.lunch, { at: [0, 0], decided: [] }),
+  // The plan is finished, so that a further press of the clicker goes on back instead of moving a bowl.
+  revisit: () => {
+    state.lunch.at = null;
+    refreshScreen();
+  },
   draw: () => drawPlanning(panels[0], getCurrentPlans(), listTurnDays()[getCurrentTurn()], state.lunch.at),
   asks: "plan",
   guess: (number) => number <= LUNCH_HOURS.length && chooseHour(state.lunch.at ?? [0, 0], number - 1),
@@ -254,9 +260,10 @@ const PLANNING_SCREEN = {
     ...LUNCH_KEYS,
     ArrowUp: () => stepRow(-1),
     ArrowDown: () => stepRow(1),
-    // On a two-button clicker, one button moves the bowl and the other confirms it.
+    // On a two-button clicker, one button moves the bowl and the other confirms it. A finished plan stays as it is.
     PageUp: () => {
-      const [table, row] = (state.lunch.at ??= [0, 0]);
+      if (!state.lunch.at) return goBack();
+      const [table, row] = state.lunch.at;
       chooseHour([table, row], ((getCurrentPlans()[table][row] ?? -1) + 1) % LUNCH_HOURS.length, false);
     },
   },

@@ -164,8 +164,10 @@ function goBack() {
   const steps = listSteps(lesson);
   const at = steps.indexOf(state.step);
   const all = listLessons(lesson.language);
-  if (at) enterStep(steps[at - 1]);
-  else if (all.indexOf(lesson)) openLesson(all[all.indexOf(lesson) - 1].key);
+  if (at) {
+    enterStep(steps[at - 1]);
+    getScreen().revisit?.();
+  } else if (all.indexOf(lesson)) openLesson(all[all.indexOf(lesson) - 1].key);
 }
 
 // Switch to the other language, staying at the same point in the lesson.
