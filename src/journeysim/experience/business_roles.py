@@ -49,6 +49,7 @@ def assign_roles(
         return np.array([name in members for name in names], dtype=np.bool_)
 
     files = [name for name, point in points.items() if point.without_customer]
+    lengths = np.array(list(length.values()), dtype=np.float64)
     has_deadline = any(need.deadline for need in journey.needs.values())
     return BusinessRoles(
         is_courtesy=flag(courtesies),
@@ -56,7 +57,7 @@ def assign_roles(
         is_needed=flag(_find_needed(journey, asides, served | back)),
         is_fix=flag(fixes),
         is_repeated=flag(repeated - asides),
-        repair_share=np.maximum(list(length.values()), flag(real_work)) * flag(served - back - asides),
+        repair_share=np.maximum(lengths, flag(real_work)) * flag(served - back - asides),
         has_eventful_waits=has_deadline or any(name in fixes or points[name].failure_rate for name in files),
     )
 

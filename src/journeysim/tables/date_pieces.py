@@ -242,7 +242,7 @@ def _infer_yearless_order(texts: pl.Series, saved: date) -> DateOrder:
     """Infer the order of day and month in dates such as 03/02, from their values or else their notation."""
     parts = texts.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest().drop_nulls()
     pairs = parts.select(pl.col("first", "second").cast(pl.Int64)).unique().rows()
-    dates = [(*pair, _LEAP_YEAR) for pair in pairs if min(pair) <= MONTHS_PER_YEAR and max(pair) <= 31]
+    dates = [(a, b, _LEAP_YEAR) for a, b in pairs if min(a, b) <= MONTHS_PER_YEAR and max(a, b) <= 31]
     if order := infer_date_order(dates, "dmy" if parts["mark"][0] == "." else None):
         return order
     if parts["clock"].str.contains(r"(?i)[ap]\.? ?m").any():

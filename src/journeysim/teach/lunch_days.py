@@ -162,7 +162,8 @@ def select_rounds(kinds: Sequence[LunchPlanResults], count: int) -> list[tuple[i
     def score_pair(pair: tuple[int, int]) -> tuple[int, int, int]:
         first, second = pair
         wins_both = (early.crowds[first].winners & late.crowds[second].winners).any(axis=0)
-        return reversals[0][first] + reversals[1][second], wins_both.sum(), ranks[0][first] + ranks[1][second]
+        reversed_count = reversals[0][first] + reversals[1][second]
+        return reversed_count, int(wins_both.sum()), ranks[0][first] + ranks[1][second]
 
     rounds: list[tuple[int, ...]] = []
     for pair in sorted(product(range(len(early.days)), range(len(late.days))), key=score_pair):

@@ -241,7 +241,7 @@ class DayPlan:
         The rate covers all segments, and is 0 before the day's first rate.
         """
         rates = np.concatenate([[0.0], self.rates])
-        return rates[np.searchsorted(np.array(self.rate_ticks), tick, side="right")]
+        return np.asarray(rates[np.searchsorted(np.array(self.rate_ticks), tick, side="right")])
 
     @cached_property
     def cumulative_arrivals(self) -> tuple[IntArray, FloatArray]:

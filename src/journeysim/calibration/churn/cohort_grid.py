@@ -75,7 +75,7 @@ def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
             for cell, period in zip(grid.axis, dates, strict=True)
         ]
     )
-    grid = replace(grid, axis=[grid.axis[at] for at in order], values=grid.values[:, order])
+    grid = replace(grid, axis=[grid.axis[at] for at in order.tolist()], values=grid.values[:, order])
     grid = replace(grid, values=_drop_unlabelled_total(table, grid, joined))
     found = _find_calendar_ages(table, grid, joined) if all(dates) else _find_ages(table, grid, joined)
     if found is None:

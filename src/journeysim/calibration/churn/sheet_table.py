@@ -202,7 +202,7 @@ class SheetTable:
         wrong_rows = np.flatnonzero(is_wrong)
         if not wrong_rows.size:
             return
-        row = wrong_rows[0]
+        row = int(wrong_rows[0])
         cell = self.get_texts(at)[row]
         found = lazy_format("nothing") if cell is None else preview_value(cell)
         if at is not None:

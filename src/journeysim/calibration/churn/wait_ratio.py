@@ -99,7 +99,7 @@ def follow_ticket_holders(
     for now in range(month.min(), month.max() + 1):
         who, stratum = memory.stratify((joined < now) & (left >= now), group, now - joined)
         parts.append((memory.wait_min[who], (left[who] == now).astype(np.float64), strata + stratum))
-        strata += stratum.max(initial=0) + 1
+        strata += int(stratum.max(initial=0)) + 1
         new = month == now
         memory.add_month(arrays.person[new], arrays.day[new], minutes[new])
     return CustomerMonths(*map(np.concatenate, zip(*parts, strict=True)))

@@ -326,7 +326,7 @@ def _detect_staff_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Itera
             is_reported = weekday is None
             before = float(np.median(headcounts[:at]))
             after = float(np.median(headcounts[at:]))
-            yield ChangePoint(ChangePointKind.PEOPLE, dates[rows[at]], before, after, weekday)
+            yield ChangePoint(ChangePointKind.PEOPLE, dates[int(rows[at])], before, after, weekday)
 
 
 def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consistency: float) -> int | None:

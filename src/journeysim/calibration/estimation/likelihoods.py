@@ -149,7 +149,7 @@ def _fit_gamma_shape(gap: float) -> float:
     gap = max(gap, 1e-9)
     k = (3 - gap + math.sqrt((gap - 3) ** 2 + 24 * gap)) / (12 * gap)
     for _ in range(5):
-        k -= (math.log(k) - special.digamma(k) - gap) / (1 / k - special.polygamma(1, k))
+        k -= float((math.log(k) - special.digamma(k) - gap) / (1 / k - special.polygamma(1, k)))
     return min(max(float(k), 0.01), 1e6)
 
 

@@ -305,7 +305,7 @@ def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
     maximum.
     """
     size = (*(1 for _ in busy.shape[1:]), 2 * math.ceil(longest_s / _CELL_S / 2) + 1)
-    return np.asarray(grey_closing(busy, size, mode="constant", cval=busy.max(initial=0)))
+    return np.asarray(grey_closing(busy, size, mode="constant", cval=float(busy.max(initial=0))))
 
 
 @dataclass(frozen=True)
@@ -554,7 +554,7 @@ def round_headcounts(people: FloatArray) -> IntArray:
     return counts
 
 
-def _steer_headcount(exact: FloatArray, carry: FloatArray, previous: FloatArray) -> FloatArray:
+def _steer_headcount(exact: FloatArray, carry: FloatArray | float, previous: FloatArray) -> FloatArray:
     """Move a headcount towards the whole number to round it to, favouring the previous one."""
     wanted = exact + carry + np.sign(previous - exact) / 2
     low = np.floor(exact)
@@ -562,7 +562,7 @@ def _steer_headcount(exact: FloatArray, carry: FloatArray, previous: FloatArray)
     return np.where(exact > low, low + expit(wanted - low - 0.5), exact)
 
 
-def _round_to_total(wanted: FloatArray, total: FloatArray) -> IntArray:
+def _round_to_total(wanted: FloatArray, total: FloatArray | float) -> IntArray:
     """Round the headcounts of staff groups by the largest remainder method.
 
     The groups (the first axis) add up to the rounded ``total``.

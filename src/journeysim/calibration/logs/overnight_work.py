@@ -43,7 +43,7 @@ class _WorkingHours:
         is_worked = np.bincount(day % 7, minlength=7)[days % 7] > _OVERTIME_SHARE * day.size
         if np.median(counts[is_worked]) >= _BUSY_DAY_TIMESTAMPS:
             is_worked &= counts > 0
-        return cls(opens_s, DAY_S - night_s, days[is_worked])
+        return cls(int(opens_s), int(DAY_S - night_s), days[is_worked])
 
     def measure(self, spans: IntArray) -> FloatArray:
         """Return the working seconds between starts and ends, which have the shape (steps, 2)."""

@@ -63,9 +63,9 @@ def rename_in_map(text: str, names: NameChanges) -> str:
         if (new := names.get(section, {}).get(old))
     }
     edits = {
-        (start.index, token.end_mark.index, format_yaml_key(name))
+        (start.index, end.index, format_yaml_key(name))
         for token in yaml.scan(text, Loader=getattr(yaml, "CLoader", yaml.Loader))
-        if isinstance(token, yaml.ScalarToken) and (start := token.start_mark)
+        if isinstance(token, yaml.ScalarToken) and (start := token.start_mark) and (end := token.end_mark)
         if (name := renamed.get(((start.line + 1, start.column + 1), token.value)))
     }
     return replace_spans(text, edits)

@@ -145,7 +145,7 @@ def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None
 def _interleave(counts: IntArray) -> IntArray:
     """Repeat each index ``i`` ``counts[i]`` times, spreading the repeats evenly over the result."""
     position = np.concatenate([(np.arange(count) + 0.5) / max(count, 1) for count in counts])
-    return np.repeat(np.arange(counts.size), counts)[np.argsort(position, kind="stable")]
+    return np.asarray(np.repeat(np.arange(counts.size), counts)[np.argsort(position, kind="stable")])
 
 
 def apportion(total: int, shares: Sequence[float] | FloatArray) -> IntArray:

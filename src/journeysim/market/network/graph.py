@@ -239,7 +239,7 @@ def sample_tie_strengths(
     if weak_share == 0:
         return np.ones(person.size, dtype=np.bool_)
     draw_id = DrawId.of(
-        np.minimum(person, other),
+        np.minimum(person, other).astype(np.int64),
         np.maximum(person, other).astype(np.int64),
         np.zeros(person.size, dtype=np.int64),
     )

@@ -31,7 +31,7 @@ def project_complaint_cost(projection: Projection, customers: FloatArray, in_for
     rates, usual = map(_compute_bad_visit_rates, (projection, projection.baseline or projection))
     bad_visits = extrapolate_rates(rates, usual, in_force) * customers[len(simulated) :]
     share = compute_complaint_share(option.behaviour.complaints, option.market.complaint_factor)
-    return np.concatenate([simulated, share * bad_visits]) * option.market.cost_per_complaint
+    return np.asarray(np.concatenate([simulated, share * bad_visits]) * option.market.cost_per_complaint)
 
 
 def _compute_bad_visit_rates(projection: Projection) -> FloatArray:

@@ -92,7 +92,8 @@ def _value_cases(
     branches = customers.shape[1] // len(option.market.segments)
     begun = projection.baseline_cases[BEGUN] * np.atleast_2d(compute_visit_ratio(option))[:, None]
     usual = np.tile(_compute_usual_business(projection.baseline or projection), branches)
-    return (usual + price_cases(change, np.tile(begun, branches))) * divide_or_zero(opening, customers)
+    business: FloatArray = usual + price_cases(change, np.tile(begun, branches))
+    return np.asarray(business * divide_or_zero(opening, customers))
 
 
 def _compare_branch_cases(projection: Projection) -> FloatArray:

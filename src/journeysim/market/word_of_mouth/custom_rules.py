@@ -65,7 +65,7 @@ class Customers(HintsAtNames):
     def node_values(self, source: Any, attribute: str | None = None, default: object = None) -> NDArray[Any]:
         """Return an attribute of each customer's node; see `MarketMonth.node_values`."""
         network = self.network or Network.without_ties(int(self.person.max()) + 1)
-        return order_by_person(network, source, attribute, default)[self.person]
+        return np.asarray(order_by_person(network, source, attribute, default)[self.person])
 
     def uniform(self, stream: str, *, monthly: bool = True) -> FloatArray:
         """Draw a uniform random number in (0, 1) for each customer, identical across what-if options.

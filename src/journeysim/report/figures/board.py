@@ -76,7 +76,8 @@ class Board:
 
     def draw_mark(self, x: float, y: float, size: float = 11, **style: Any) -> None:
         """Draw a dot, or another ``marker``."""
-        self.axes.plot(x, y, ms=size * self.scale, mew=2.5 * self.scale, **{"marker": "o"} | style)
+        style.setdefault("marker", "o")
+        self.axes.plot(x, y, ms=size * self.scale, mew=2.5 * self.scale, **style)
 
     def draw_banner(self, left: float, right: float, y: float, text: str, tone: Tone = NO_TONE) -> None:
         """Draw a heading on an arrow."""

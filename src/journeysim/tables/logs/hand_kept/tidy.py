@@ -175,7 +175,7 @@ def _add_column(sheet: TidySheet, role: str, column: pl.Series) -> TidySheet:
 def _drop_empty_rows(sheet: TidySheet, times: SheetTimes, file: DataFile) -> TidySheet:
     """Leave out the rows of the stacked blocks that were only numbered in advance."""
     blocks = times.rows.blocks
-    is_kept = pl.Series(np.isfinite(list(times.moments.seconds.values())).any(axis=0))
+    is_kept = pl.Series(np.isfinite(np.array(list(times.moments.seconds.values()))).any(axis=0))
     written = times.rows.cells
     form = sheet.table.form if file.is_text else ""
     if len(blocks) > 1:
