@@ -125,3 +125,8 @@ def migrate_limits(only: Sequence[Any] | None) -> Sequence[Any]:
     if only and isinstance(only[0], str):
         return [only]
     return only or ()
+
+
+def get_former_dimension(dimension: str | None) -> str | None:
+    """Return the other dimension under which an earlier release may have saved a question, if any."""
+    return "weekday" if dimension == "day" else None

@@ -16,6 +16,7 @@ from journeysim.answer.records.replaying import Records, replay_records
 from journeysim.answer.records.table import RecordTable
 from journeysim.answer.replay import choose_checked_metrics, is_of_earlier_version, locate_run
 from journeysim.errors import InputError
+from journeysim.migration.runs import get_former_dimension
 from journeysim.running.execution import Execution
 from journeysim.scenario.questions.measures import CURVE_QUESTIONS, RecordQuestion
 from journeysim.utils.files import make_folder, write_json
@@ -80,9 +81,9 @@ def _read_saved_table(run: ComparedRun, question: RecordQuestion) -> RecordTable
     if run.folder is not None:
         with suppress(OSError, ValueError, LookupError, TypeError):  # a damaged table is computed again
             return RecordTable.from_document(json.loads(_locate_table(run.folder, question).read_bytes()))
-    # Earlier versions saved a question by day as one by weekday, which serves if a replay may fail.
-    is_former = question.dimension == "day" and (is_of_earlier_version(run) or run.has_own_rules)
-    return _read_saved_table(run, question._replace(dimension="weekday")) if is_former else None
+    if is_of_earlier_version(run) and (dimension := get_former_dimension(question.dimension)):
+        return _read_saved_table(run, question._replace(dimension=dimension))
+    return None
 
 
 def _compute_tables(
