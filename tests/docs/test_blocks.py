@@ -75,6 +75,7 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
     ],
 )
 @pytest.mark.filterwarnings("ignore:Starting with pandas version 4.0::lifelines.*")
+@pytest.mark.filterwarnings("ignore:datetime.datetime.utcnow::lifelines.*")
 @pytest.mark.usefixtures("with_reuse")
 def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
     shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
