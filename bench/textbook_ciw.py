@@ -63,4 +63,7 @@ def build_arrivals(bank: BenchmarkModel, share: float) -> ciw.dists.Distribution
     rates = [share * per_min for _, per_min in bank.arrivals_until]
     ends = [until for until, _ in bank.arrivals_until]
     assert all(before < after for before, after in pairwise([0.0, *ends]))
-    return ciw.dists.PoissonIntervals(rates=rates, endpoints=ends, max_sample_date=ends[-1])
+    day = ciw.dists.PoissonIntervals(rates=rates, endpoints=ends, max_sample_date=ends[-1])
+    # A simulation copies its distributions, and the `itertools.cycle` in this one cannot be copied.
+    day.generator = iter(day.sequence)
+    return day

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from hypothesis import settings
+from pydantic import BaseModel
 
 from tests.support.shortcuts import shorten_holdout, shorten_market_warm_up, skip_long_horizon
 
@@ -41,6 +42,15 @@ _WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
 if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):
     _cores = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, {_cores[_WORKER % len(_cores)]})
+
+
+def _copy_known_fields(model, *, update=None, deep=False, copy=BaseModel.model_copy):
+    """Fail on a misspelt or renamed field, whose change pydantic would silently ignore."""
+    assert set(update or ()) <= type(model).model_fields.keys(), f"{type(model).__name__}: {[*update]}"
+    return copy(model, update=update, deep=deep)
+
+
+BaseModel.model_copy = _copy_known_fields
 
 
 @pytest.hookimpl(wrapper=True)

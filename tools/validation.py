@@ -38,7 +38,7 @@ Rows = Iterator[list[str]]
 
 
 def _make_touchpoint(service: dict[str, Any], **others: Any) -> dict[str, Any]:
-    return {"stage": "Transact", "queue": "line", "service": service} | others
+    return {"stage": "Transact", "queue": "line", "service_time": service} | others
 
 
 def _make_tellers(count: Any) -> dict[str, Any]:
@@ -311,10 +311,10 @@ def presets() -> Rows:
             journey,
             options,
             behaviour=preset,
-            first_day="2027-01-04",
+            start_date="2027-01-04",
             replications=10,
             seed=7,
-            worlds="none",
+            parameter_sampling="none",
             market={"customers": 12_000, "months": 12},
         )
         today, *others = run(scenario, steps=False).options

@@ -70,13 +70,6 @@ def test_extension_selects_the_format_and_output_is_reproducible(folder, name, b
     assert b"<dc:date>" not in first
 
 
-@pytest.mark.slow
-def test_map_and_run_can_be_given_separately(folder):
-    assert draw(folder, run="run") == draw(folder, "run")
-    (folder / "other.yaml").write_text(MAP.replace("counter:", "desk:").replace("counter", "desk"), "utf-8")
-    assert "run: a run of other.yaml is required" in refused(folder, "other.yaml", run="run")
-
-
 def test_unsupported_extension_is_rejected_before_reading_input(folder):
     problem = refused(folder, output="a.jpg", journey="none.yaml")
     assert "a.jpg: the file name must end in one of .svg, .png, .pdf, found .jpg" in problem

@@ -8,7 +8,7 @@ needs: {any: {share: 1, start: counter}}
 arrivals: {per_hour: 12}
 staff: {tellers: {count: 2, serves: [line], cost_per_hour: 50}}
 queues: {line: {}}
-touchpoints: {counter: {stage: Serve, queue: line, service: {constant: 6 min}}}
+touchpoints: {counter: {stage: Serve, queue: line, service_time: {constant: 6 min}}}
 """
 SCENARIO = """\
 scenario: Smallest

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 from journeysim.utils.default_outputs import RECEIPTS_FOLDER
 from journeysim.utils.files import read_json_object, read_text_leniently
@@ -59,3 +60,10 @@ def _holds_entries(path: Path, key: str, fields: set[str]) -> bool:
 
 def _has_keys(entry: object, keys: set[str]) -> bool:
     return isinstance(entry, dict) and keys <= entry.keys()
+
+
+def migrate_month_summary(summary: dict[str, Any]) -> dict[str, Any]:
+    """Return the saved summary of a bank's month, in which a table's caption was its title before 0.8."""
+    if figures := summary.get("figures"):
+        return summary | {"figures": {"caption": figures.get("title")} | figures}
+    return summary

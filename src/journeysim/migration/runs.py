@@ -30,6 +30,7 @@ _BARE_COUNT_SINCE = 26
 _AS_TYPED_SINCE = 28
 _REPLAYED_SINCE = 33
 _MOOD_SINCE = 34
+_TIME_COSTS_SINCE = 34
 _STAFF_GROUP = re.compile(r"(.*\.)?staff\.[^.]+")
 """A path whose number replaced the whole group before `_BARE_COUNT_SINCE`, and now only its count."""
 _SIGNED_DURATION = re.compile(r"\+[\d.]+ ?(s|min|h|days?)\b")
@@ -108,6 +109,11 @@ def list_reread_changes(scenario: Mapping[str, Any], results: int) -> Iterator[s
 def has_mood_in_curves(results: int) -> bool:
     """Return whether a results version's curves could fall before the first step."""
     return results >= _MOOD_SINCE
+
+
+def has_time_costs(results: int) -> bool:
+    """Return whether a results version lowered the score of a case by the days that it took."""
+    return results >= _TIME_COSTS_SINCE
 
 
 def has_sound_blame(results: int) -> bool:

@@ -47,7 +47,7 @@ from journeysim.journey.schema.limitations import Limitation
 from journeysim.journey.yaml.inner_map import read_map_data
 from journeysim.journey.yaml.scalars import Trust
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
-from journeysim.migration.earlier_outputs import holds_month_summary
+from journeysim.migration.earlier_outputs import holds_month_summary, migrate_month_summary
 from journeysim.review.attribution import CauseImpact, Diagnosis, diagnose_month
 from journeysim.review.month_causes import CauseKind, ReviewMonth, to_minute_columns
 from journeysim.review.other_branches import (
@@ -577,8 +577,6 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
     for language in LANGUAGES:
         with use_language(language):
             texts[language] = asdict(build_summary())
-        if figures := texts[language]["figures"]:
-            figures["title"] = figures["caption"]  # its name before version 0.8
     since = _read_month(month.folder).get(_SINCE_KEY, {})
     if month.month is not None:
         lasting = {
@@ -615,9 +613,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         No summary has been saved, or the file cannot be read.
     """
     try:
-        saved = _read_month(bank)[get_language()]
-        if figures := saved.get("figures"):
-            figures.setdefault("caption", figures.get("title"))  # its name before version 0.8
+        saved = migrate_month_summary(_read_month(bank)[get_language()])
         return TypeAdapter(MonthSummary).validate_python(saved)
     except AttributeError, KeyError, ValidationError:
         problem = "there is no month to report on yet"

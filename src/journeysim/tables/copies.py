@@ -22,9 +22,9 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.language import gettext_noop
-from journeysim.tables.csv_files import escape_formulas, unescape_table
+from journeysim.tables.csv_files import format_csv, unescape_table
 from journeysim.tables.faults import DataFileError
-from journeysim.utils.deferred import pl
+from journeysim.utils.deferred import Frame, pl
 from journeysim.utils.polars_files import read_csv
 
 _TITLE = b"# journeysim copy "
@@ -37,7 +37,7 @@ class UsedTable:
     """What one reading took from a data file."""
 
     request: Mapping[str, Any]  # the ``kind`` of table, and the settings that chose its columns
-    rows: pl.DataFrame  # all text, if it comes from a copy
+    rows: Frame  # all text, if it comes from a copy
     facts: Mapping[str, Any] = field(default_factory=dict)  # what is known of the table as a whole
 
     @property
@@ -81,7 +81,7 @@ def format_copy(tables: Iterable[UsedTable]) -> bytes:
 
 def _format_rows(rows: pl.DataFrame) -> str:
     exact = rows.with_columns((pl.selectors.float() | pl.selectors.decimal()).cast(pl.Float64))
-    return exact.select(escape_formulas(pl.all().cast(pl.String))).write_csv()
+    return format_csv(exact)
 
 
 def read_copy(path: Path) -> list[UsedTable] | None:

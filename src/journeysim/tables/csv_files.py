@@ -1,6 +1,6 @@
 """CSV output that is safe from formula injection in spreadsheets, and the matching unescaping.
 
-Every CSV file that journeysim writes goes through `write_csv`.
+Every CSV file that journeysim writes goes through `write_csv` or `format_csv`.
 """
 
 from __future__ import annotations
@@ -57,6 +57,11 @@ def write_csv(
         columns.append(column.alias(_NEEDS_ESCAPE.sub(r"'\1", name)))
     with replace_atomically(path) as temporary:
         rows.select(columns).sink_csv(protect_path(temporary), **options)
+
+
+def format_csv(table: pl.DataFrame) -> str:
+    """Return a table as CSV in which every cell, even a negative number, is escaped as text."""
+    return table.select(escape_formulas(pl.all().cast(pl.String))).write_csv()
 
 
 def escape_formulas(texts: pl.Expr) -> pl.Expr:

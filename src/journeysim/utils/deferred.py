@@ -1,13 +1,14 @@
 """A stand-in for polars, which is slow to import and which ``check`` needs only for data files.
 
 The modules that ``check`` loads take ``pl`` from here, and use it only in functions and annotations.
+A dataclass looks up the annotations of its fields, so these use `Frame` and `Column`, which are lazy.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-__all__ = ["pl"]
+__all__ = ["Column", "Frame", "pl"]
 
 
 class _DeferredPolars:
@@ -25,3 +26,6 @@ if TYPE_CHECKING:
     import polars as pl
 else:
     pl = _DeferredPolars()
+
+type Frame = pl.DataFrame
+type Column = pl.Series

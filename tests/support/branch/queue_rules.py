@@ -61,7 +61,7 @@ def _choose_own_rules(data: Data, random: Random) -> Data:
     names = list(data[random.choice(["segments", "needs"])])
     listed = random.choice([random.sample(names, len(names)), [names[0], "other"]])
     rules = {
-        "calls": {name: random.randint(1, 3) for name in listed},
+        "call_ratio": {name: random.randint(1, 3) for name in listed},
         "no_show_time": _choose_minutes(random, 1),
     }
     return {key: value for key, value in rules.items() if random.random() < 0.5}

@@ -25,7 +25,7 @@ def with_random_roles(journey, random):
         "kano": [*KANO_CATEGORIES, "attractive"],
         "lane": ["front", "front", "front", "back"],
         "channel": ["branch", "branch", "web", "app"],
-        "reason": [None, None, "staff", "product"],
+        "blame": [None, None, "staff", "product"],
         "moment_of_truth": [False, True],
     }
     points = {

@@ -10,7 +10,6 @@ from journeysim.answer.decision.decide import decide
 from journeysim.answer.estimates.scorecard import Exclusion, get_scorecard
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.answer.wording.bases import explain_bases
-from journeysim.running.execution import Execution
 from journeysim.scenario.effects.values_in_effect import ChangedSetting
 from journeysim.scenario.effects.yardsticks import only_changes_expectations, only_changes_scores
 from journeysim.scenario.loading.scenario_loader import parse_scenario
@@ -121,9 +120,7 @@ def test_other_options_are_still_ranked(settings):
 @pytest.mark.slow
 @pytest.mark.parametrize("metric", [None, "closed_in_time_fraction"])
 def test_best_never_selects_a_longer_promise(metric):
-    result = search.select(
-        load({"set": LONGER}), metric, search.SelectionRule(0.01), execution=Execution(jobs=1)
-    )
+    result = search.best(load({"set": LONGER}), metric=metric, min_difference=0.01, jobs=1)
     assert result.best == "Today"
     assert "promising less would always win" in " ".join(str(result).split())
 

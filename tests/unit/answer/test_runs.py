@@ -8,6 +8,7 @@ import shutil
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
+from tests.support.earlier_runs import open_as_of
 from tests.support.small_branch import SMALL_MAP, small_scenario
 from tests.support.synthetic_runs import make_run
 
@@ -395,13 +396,11 @@ def test_most_customers_of_a_closed_day_come_on_another(change):
 
 
 @pytest.mark.slow
-def test_saved_run_reports_displacement_by_its_own_results_version(tmp_path):
+def test_saved_run_keeps_the_displacement_that_it_reported(tmp_path):
     options = "days: 7\nreplications: 2\noptions: {Today: {}, Closed: {set: {hours.wed: closed}}}\n"
     made = run(parse_scenario(small_scenario(options)), jobs=1, steps=False, out=tmp_path)
     assert "32 come at another time and 8 stay away" in made.answers["Closed"]
-    header = made.folder / "run.json"
-    header.write_text(json.dumps(json.loads(header.read_text()) | {"results": 9}))
-    assert "0 come at another time and 40 stay away" in open_run(made.folder).answers["Closed"]
+    assert open_as_of(made.folder, 9).answers["Closed"] == made.answers["Closed"]
 
 
 def test_option_values_table():

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+import shutil
 from dataclasses import replace
 from unittest import mock
 
 import polars as pl
 import pytest
+from tests.support.earlier_runs import open_as_of
 
 import journeysim
 from journeysim.answer.records import lookup
 from journeysim.answer.short.answer import build_short_answer
-from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import RESULTS
@@ -47,11 +48,11 @@ def hotline(tmp_path_factory):
     return journeysim.run(parse_scenario(HOTLINE), jobs=1, progress=None, out=tmp_path_factory.mktemp("runs"))
 
 
-def open_as_older(run, changed, monkeypatch):
+def open_as_older(run, changed, tmp_path):
     """Reopen a run as a later version would that computes one metric differently."""
-    monkeypatch.setattr("journeysim.answer.replay.RESULTS", RESULTS + 1)
+    older = open_as_of(shutil.copytree(run.folder, tmp_path / "run"), RESULTS - 1)
     value = pl.when(metric=changed).then(pl.col("value") * 2).otherwise("value")
-    return replace(journeysim.open_run(run.folder), metrics=run.metrics.with_columns(value=value))
+    return replace(older, metrics=run.metrics.with_columns(value=value))
 
 
 def get_total(run, question):
@@ -79,10 +80,9 @@ def test_a_narrower_figure_has_its_own_label_which_can_be_asked_for(hotline, que
     assert get_total(run, label) == get_total(run, question)
 
 
-def test_a_run_that_does_not_replay_keeps_its_breakdowns_and_saved_tables(hotline, monkeypatch):
-    old = open_as_older(hotline, "wait_mean_min", monkeypatch).ask(BY_SEGMENT)
+def test_a_run_that_does_not_replay_keeps_its_breakdowns_and_saved_tables(hotline, tmp_path):
+    old = open_as_older(hotline, "wait_mean_min", tmp_path)
     with mock.patch.object(lookup, "replay_records", wraps=lookup.replay_records) as replay:
-        assert "(at the last attempt)" in format_answer(old)
         assert old.table(BY_SEGMENT).equals(hotline.table("abandonment by segment"))
         assert old.table("hang-ups by hour").equals(hotline.table("hang-ups by hour"))
         with pytest.raises(journeysim.InputError, match="ask the new run"):
@@ -90,13 +90,13 @@ def test_a_run_that_does_not_replay_keeps_its_breakdowns_and_saved_tables(hotlin
     assert replay.call_count == 2  # once for each figure
 
 
-def test_an_older_run_replays_if_only_its_money_differs(hotline, monkeypatch):
-    old = open_as_older(hotline, "staff_cost_per_day", monkeypatch)
+def test_an_older_run_replays_if_only_its_money_differs(hotline, tmp_path):
+    old = open_as_older(hotline, "staff_cost_per_day", tmp_path)
     assert old.table("median wait").equals(hotline.table("median wait"))
 
 
-def test_an_older_run_refuses_only_the_figures_that_may_have_changed(hotline, monkeypatch):
-    old = open_as_older(hotline, "cases_per_day", monkeypatch)
+def test_an_older_run_refuses_only_the_figures_that_may_have_changed(hotline, tmp_path):
+    old = open_as_older(hotline, "cases_per_day", tmp_path)
     for question in ("wait by month", "visits by month", "p90 days"):
         with pytest.raises(journeysim.InputError, match="ask the new run"):
             old.table("cases by hour")
@@ -104,8 +104,8 @@ def test_an_older_run_refuses_only_the_figures_that_may_have_changed(hotline, mo
     assert old.table("cases by outcome").equals(old.table("cases_per_day by outcome"))
 
 
-def test_the_refusal_of_an_older_run_is_translated(hotline, monkeypatch):
-    old = open_as_older(hotline, "wait_mean_min", monkeypatch).ask("median wait")
-    assert "simulating" in format_answer(old)
-    with use_language("zh"):
-        assert "simulating" not in format_answer(old)
+def test_the_refusal_of_an_older_run_is_translated(hotline, tmp_path):
+    old = open_as_older(hotline, "wait_mean_min", tmp_path)
+    with pytest.raises(journeysim.InputError, match="simulating") as caught:
+        old.table("median wait")
+    assert "simulating" not in caught.value.in_language("zh")

@@ -469,7 +469,7 @@ def test_loading_map_imports_neither_scipy_nor_matplotlib() -> None:
     import subprocess
 
     code = (
-        "import sys; from tests.support.example_map import EXAMPLE; from journeysim.journey import parse_journey;"
+        "import sys; from tests.support.example_map import EXAMPLE; from journeysim.journey.load import parse_journey;"
         "parse_journey(EXAMPLE, 'x');"
         "print([name for name in ('scipy', 'matplotlib') if name in sys.modules])"
     )

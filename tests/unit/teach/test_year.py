@@ -57,7 +57,7 @@ def test_bundled_lesson_has_the_year_of_a_scenario_with_default_settings() -> No
         "options": {name: {"set": changes} for name, changes in options.items()},
     }
     scenario = load_scenario(written)
-    assert compute_run_id(year.resolved, year.files) == compute_run_id(scenario.resolved, scenario.files)
+    assert compute_run_id(year.settings, year.files) == compute_run_id(scenario.settings, scenario.files)
     assert (year.replications, year.draws_worlds) == (scenario.replications, True)
 
 

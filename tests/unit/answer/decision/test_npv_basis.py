@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from unittest import mock
 
 import pytest
 from tests.support.market.money_laws import measure_npv_gain, run_bank
@@ -38,10 +37,6 @@ def list_simulated(run):
     ]
 
 
-def pretend_older():
-    return mock.patch.object(npv_basis, "_is_older", return_value=True)
-
-
 def test_a_close_choice_between_two_methods_gets_advice_that_settles_it(twins):
     assert "Confirm this close choice by simulating 36 months" in read(twins)
     assert any("--months 36" in note for note in build_short_answer(twins, reader="terminal").notes)
@@ -59,18 +54,10 @@ def test_neither_a_distant_option_nor_one_of_the_same_method_gets_the_advice():
     assert "close choice" not in read(run_bank(options, MONDAYS, MARKET))
 
 
-def test_an_older_run_is_described_by_the_rule_of_its_time(twins):
-    assert list_simulated(twins) == ["Dated"]
-    with pretend_older():
-        assert list_simulated(twins) == []
-
-
 @pytest.mark.usefixtures("once_without_long_horizon")
-def test_a_price_was_extrapolated_before_there_was_a_list_of_safe_changes():
+def test_a_price_and_a_dated_change_are_simulated_in_full():
     run = run_bank(TWINS | {"Rise": RISE}, MONDAYS, MARKET)
     assert list_simulated(run) == ["Dated", "Rise"]
-    with mock.patch.object(npv_basis, "_is_older", lambda _, version=0: version > 33):
-        assert list_simulated(run) == ["Dated"]
 
 
 @pytest.mark.parametrize("names", [{"Plain": ["manager"]}, ["manager"]])
@@ -90,14 +77,6 @@ def test_only_what_is_still_a_mean_over_branches_is_said_to_be():
     assert "a mean over" not in read(run_branches(RISE, customers=50, states=upset))
     assert "lower the value of each is a mean over all branches" in read(run_branches(at_one, customers=50))
     assert "states on it is a mean over all branches" in read(run_branches(at_one, states=upset))
-
-
-def test_a_run_that_averaged_the_margins_still_says_so():
-    card = get_scorecard(run_branches({"branches.B.margin_per_year": 330}))
-    with mock.patch.object(npv_basis, "_is_older", lambda _, version=0: version > 32):
-        assert [each.kind for each in npv_basis.find_unequal_branches(card)] == ["unequal_branches"]
-    with pretend_older():
-        assert not [*npv_basis.find_unequal_branches(card)]
 
 
 @pytest.mark.usefixtures("once_without_long_horizon")

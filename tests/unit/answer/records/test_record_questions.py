@@ -9,6 +9,7 @@ from functools import cache
 import pytest
 from tests.support.answers import read_table, read_verdict
 from tests.support.commands import journeysim as command
+from tests.support.earlier_runs import open_as_of
 from tests.support.ferry import FERRY, GRID, learn, simulate
 
 import journeysim
@@ -24,6 +25,7 @@ from journeysim.language import use_language
 from journeysim.report import report_html
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.parsing import parse_question
+from journeysim.scenario.resolved import RESULTS
 
 pytestmark = pytest.mark.slow
 
@@ -234,16 +236,10 @@ def test_a_new_run_that_is_saved_afterwards_keeps_its_table(tmp_path, monkeypatc
 
 
 def test_a_new_question_to_an_older_run_that_differs_says_how_to_run_it_again(tmp_path):
-    run = journeysim.open_run(simulate().save(tmp_path))
-    header = json.loads((run.folder / "run.json").read_text(encoding="utf-8"))
-    (run.folder / "run.json").write_text(
-        json.dumps(header | {"results": header["results"] - 1}), encoding="utf-8"
-    )
+    run = open_as_of(simulate().save(tmp_path), RESULTS - 1)
     older = replace(run, metrics=run.metrics.with_columns(run.metrics["value"] * 1.01))
-    verdict = read_verdict(older.ask("longest wait"))
-    assert re.match(
-        r'This run cannot answer "longest wait"\. An earlier .* journeysim run .*scenario\.yaml', verdict
-    )
+    with pytest.raises(journeysim.InputError, match=r"(?s)an earlier .* journeysim run .*scenario\.yaml"):
+        older.table("longest wait")
 
 
 def test_variants_answer_from_their_own_records(tmp_path):

@@ -136,7 +136,7 @@ def test_a_young_bank_loses_customers_as_its_cohorts_do():
     scenario = build(
         {f"behaviour.churn.{key}": value for key, value in rules.items()}, tenures=list(range(72))
     )
-    shape = TenureCurve.from_rules(default_behaviour().churn.model_copy(update={"spread": 1.5}))
+    shape = TenureCurve.from_rules(default_behaviour().churn.model_copy(update={"heterogeneity": 1.5}))
     curve, tenures = shape.solve_level(lambda each: each.annual_churn, 0.04), np.arange(72)
     expected = 1 - np.exp(curve.log_survival(tenures + 12) - curve.log_survival(tenures)).mean()
     run = journeysim.run(scenario, replications=2, jobs=1, progress=None)

@@ -168,8 +168,11 @@ def test_a_saved_run_stores_the_graph_as_data_files(tmp_path):
     scenario = town(network=with_banks(named_graph(), ("ours", 100)))
     run = simulate(scenario, out=tmp_path)
     assert "C17" not in (run.folder / "scenario.yaml").read_text(encoding="utf-8")
-    assert len(list((run.folder / "files").glob("*.parquet"))) == 2
-    assert read_ties(journeysim.open_run(run.folder).scenario) == read_ties(scenario)
+    assert len(list((run.folder / "files").iterdir())) == 2
+    # The copy has serial numbers in place of the ids, which are the user's customers'.
+    assert not any(b"C17" in path.read_bytes() for path in (run.folder / "files").iterdir())
+    saved, given = (get_market(each).network for each in (journeysim.open_run(run.folder).scenario, scenario))
+    assert all(np.array_equal(getattr(saved, key), getattr(given, key)) for key in ("ties", "tie", "strong"))
     for again in (run.folder / "scenario.yaml", town(network=with_banks(named_graph(), ("ours", 100)))):
         assert simulate(again, out=tmp_path).folder == run.folder
 

@@ -115,3 +115,10 @@ def test_other_markets_have_their_own_warm_up(name):
     baseline = baseline if name in SEPARATE else replace(baseline, rules=OwnRules())
     warm = warm_up_market(baseline, RandomStreams(3, 1), 10)
     assert lengthen_warm_up(warm, extend_horizon([baseline], 0)[0]) is None
+
+
+def test_the_warm_up_estimates_an_unknown_churn_rate_for_a_given_heterogeneity():
+    baseline, _ = list_options(**SEPARATE["fitted churn"])
+    churn = warm_up_market(baseline, RandomStreams(3, 1), 10).option_state.behaviour.churn
+    assert churn.heterogeneity == 0.3
+    assert churn.annual_rate == pytest.approx(0.210688, abs=1e-6)

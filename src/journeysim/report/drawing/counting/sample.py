@@ -17,7 +17,7 @@ from journeysim.branch.model.plan import compile_map
 from journeysim.language import _
 from journeysim.market.settings import MarketBranch
 from journeysim.market.timing import find_timing
-from journeysim.migration.runs import may_be_replayed
+from journeysim.migration.runs import has_time_costs, may_be_replayed
 from journeysim.report.drawing.counting.saved_steps import convert_steps_to_ledger
 from journeysim.report.drawing.counting.time_costs import flag_slow_parts
 from journeysim.running.execution import Execution
@@ -126,6 +126,8 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         excerpt = Excerpt(tuple(each.name for each in options), sampled_months)
         ledgers, is_reproduced = _replay_ledgers(run, excerpt, replications)
     if _uses_saved_steps(run) and not is_reproduced:
+        if not has_time_costs(get_run_header(run).results):
+            options = [_drop_time_costs(option) for option in options]
         ledgers, is_reproduced = _convert_saved_steps(run, options, count), True
     elif months:
         count, months = 1, sampled_months
@@ -142,6 +144,12 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         largest = select_largest_branch(scenario, option)
         flagged = flag_slow_parts(ledger, largest.journey, largest.behaviour)
         yield CaseSample(largest, flagged.with_columns(batch=batch), batches, count, months, is_reproduced)
+
+
+def _drop_time_costs(option: Option) -> Option:
+    """Return an option whose days cost no satisfaction, so that saved ratings are drawn as they are."""
+    effort = option.behaviour.effort.model_copy(update={"time": 0.0})
+    return replace(option, behaviour=option.behaviour.model_copy(update={"effort": effort}))
 
 
 def _convert_saved_steps(run: Run, options: Sequence[Option], replications: int) -> list[pl.DataFrame]:

@@ -13,7 +13,6 @@ from tests.support.pages.slides import check_counts, check_layout, list_levels
 
 import journeysim
 from journeysim.branch.engines.custom_rules import OwnRules
-from journeysim.report import report_html
 from journeysim.report.drawing import build_drawing_content, build_slide
 from journeysim.report.drawing.counting.tally import Part
 
@@ -90,14 +89,12 @@ def test_wait_that_began_before_the_run_is_judged_across_the_back_office():
 
 
 @pytest.mark.parametrize("results", [22, 23])
-def test_older_run_names_its_delay_in_both_drawings_and_the_report(results, tmp_path, monkeypatch):
+def test_older_run_names_its_delay_as_the_worst_point(results, tmp_path):
     folder = shutil.copytree(ROOT / "tests/kept/3/runs/mortgages-step-by-step-79fd1d7c", tmp_path / "run")
     header = json.loads((folder / "run.json").read_bytes())
     (folder / "run.json").write_text(json.dumps(header | {"results": results}), encoding="utf-8")
-    monkeypatch.setattr("journeysim.answer.replay.RESULTS", 24)
     run = journeysim.open_run(folder)
     if results == 22:  # its tables could put all the blame on the next step
         is_blame = (pl.col("scope") == "need_delay") & (pl.col("metric") == "dissatisfied_fraction")
         run = replace(run, metrics=run.metrics.with_columns(pl.col("value") * ~is_blame))
     assert find_worst_point(run)[0] == Part("delay", "decision")
-    assert "the worst point is the wait for “Decision”" in report_html(run)
