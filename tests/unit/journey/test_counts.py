@@ -138,7 +138,7 @@ def test_days_with_missing_counts_are_still_used() -> None:
     """Saturdays have no afternoon counts, and one Monday has a missing count."""
     days = [date(2027, 1, day) for day in (4, 9, 11, 16)]
     cells = [["t", *days], [time(9), 20.0, 8.0, 20.0, 12.0], [time(13), 40.0, None, None, None]]
-    journey = parse_journey(to_text(branch(days={}, hours={"mon-sat": "09:00-17:00"})))
+    journey = parse_journey(to_text(branch(day_types={}, hours={"mon-sat": "09:00-17:00"})))
     assert estimate_arrivals_yaml(find_count_grid({"a": cells}), journey).splitlines()[1:4] == [
         "  per_hour:  # from 4 days",
         "    mon: {09:00: 5.0, 13:00: 10.0}",
@@ -153,7 +153,7 @@ def test_named_weekday_gets_no_day_factor() -> None:
         [time(9), *(16 if day.weekday() == 3 else 10 for day in days)],
         [time(10), *[10] * 15],
     ]
-    text = to_text(branch(days={"market day": ["thu"]}, hours={"mon-fri": "09:00-11:00"}))
+    text = to_text(branch(day_types={"market day": ["thu"]}, hours={"mon-fri": "09:00-11:00"}))
     lines = estimate_arrivals_yaml(find_count_grid({"a": cells}), parse_journey(text)).splitlines()
     assert [line.split()[0] for line in lines[2:]] == ["mon:", "tue:", "wed:", "thu:", "fri:", "day_cv:"]
 
@@ -164,7 +164,7 @@ def test_arrival_rates_are_estimated_from_dated_counts() -> None:
     cells = [["t", *map(date.fromisoformat, dates)], [time(9), 10.0, 10.0, 20.0, 5.0, 35.0]]
     grid = find_count_grid({"a": [*cells, [time(9, 30), 30.0, 30.0, 60.0, 15.0, 25.0]]})
     days = {"pay day": ["25th or before"]}
-    journey = parse_journey(to_text(branch(days=days, hours={"mon-fri": "09:00-10:00"})))
+    journey = parse_journey(to_text(branch(day_types=days, hours={"mon-fri": "09:00-10:00"})))
     # Tuesday totals of 20 and 60 give ratios of 0.5 and 1.5, so day_cv² = 0.5 / 2 - 1 / 40.
     assert estimate_arrivals_yaml(grid, journey).splitlines() == [
         "arrivals:",

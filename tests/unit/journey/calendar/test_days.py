@@ -368,7 +368,7 @@ def test_overload_warning_names_affected_days(pension_day: str) -> None:
         return warnings(day_types=days, hours=hours, arrivals={**arrivals, **change})
 
     assert found() == [f"{overload} 1.35 times capacity from 16:00 to 17:00 on pension day, {queue_up}"]
-    assert found(scale=1.2) == [
+    assert found(volume_factor=1.2) == [
         f"{overload} up to 1.62 times capacity from 16:00 to 17:00 on mon-thu, {queue_up}"
     ]
 

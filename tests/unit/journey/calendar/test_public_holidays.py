@@ -26,7 +26,7 @@ HOURS = {"mon-fri, working weekend": "09:00-17:00", "holiday": "closed"}
 
 
 def in_country(country: str, **sections: object) -> Journey:
-    return parse_journey(to_text(branch(days={}, hours=HOURS, country=country, **sections)), "map.yaml")
+    return parse_journey(to_text(branch(day_types={}, hours=HOURS, country=country, **sections)), "map.yaml")
 
 
 def test_china_has_working_weekends_around_national_day():
@@ -45,7 +45,7 @@ def test_china_has_working_weekends_around_national_day():
 
 
 def test_custom_holiday_dates_override_country():
-    text = to_text(branch(country="CN", days={"holiday": ["2027-01-04"]}))
+    text = to_text(branch(country="CN", day_types={"holiday": ["2027-01-04"]}))
     journey = parse_journey(text, "map.yaml")
     assert journey.calendar.holds("holiday", date(2027, 1, 4))
     assert not journey.calendar.holds("holiday", date(2027, 10, 1))
@@ -108,7 +108,7 @@ def test_a_holiday_on_1_july_is_not_a_working_weekend(country):
 
 def test_opening_on_holiday_gets_note():
     journey = parse_journey(
-        to_text(branch(days={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
+        to_text(branch(day_types={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
     )
     with use_language("zh"):
         (question,) = list_holiday_notes(journey, [date(2027, 1, 1), date(2027, 1, 4)])
@@ -128,7 +128,7 @@ def test_roster_of_holiday_week_applies_to_other_weeks(tmp_path, holiday):
     (tmp_path / "week.csv").write_text(f"Name,{','.join(days)}\nZoe{duties}\n")
     hours = {"mon-fri": "09:00-17:00", "holiday": "closed"}
     tellers = {"count": {"file": "week.csv"}}
-    text = to_text(branch(tellers, days={}, hours=hours, country="DE"))
+    text = to_text(branch(tellers, day_types={}, hours=hours, country="DE"))
     journey = parse_journey(text, "map.yaml", tmp_path)
     friday, thursday = (journey.roster_on("tellers", day) for day in (date(2027, 4, 2), date(2027, 3, 25)))
     assert friday == thursday
@@ -179,6 +179,6 @@ def test_china_closes_on_exactly_the_official_days_off_of_2027():
     ],
 )
 def test_run_warns_if_it_needs_a_schedule_that_is_missing(country, year, closed, day_types, warns):
-    data = branch(country=country, days=day_types, hours={"mon-fri": "09:00-17:00", closed: "closed"})
+    data = branch(country=country, day_types=day_types, hours={"mon-fri": "09:00-17:00", closed: "closed"})
     scenario = journeysim.what_if(data, start_date=f"{year}-02-01", days=5)
     assert any(f"no holiday schedule for {year}" in each.problem for each in scenario.warnings) == warns

@@ -21,7 +21,7 @@ YEAR = [date(2027, 1, 1) + timedelta(days=number) for number in range(365)]
 
 
 def load(country, hours, days=None):
-    return parse_journey(to_text(branch(days=days or {}, hours=hours, country=country)), "map.yaml")
+    return parse_journey(to_text(branch(day_types=days or {}, hours=hours, country=country)), "map.yaml")
 
 
 @pytest.mark.parametrize("country", ["HK", "IL", "EG", "SA", "IN", "DE", "US"])
