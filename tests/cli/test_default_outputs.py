@@ -210,6 +210,9 @@ def test_bank_without_receipts_is_reviewed_in_place(run):
     run("review bank")
     run("run bank/what-if.yaml --jobs 1")
     shutil.rmtree(Path("bank/made", RECEIPTS_FOLDER))
+    for path in Path("bank").rglob("*.yaml"):  # the maps of 1.3.0 do not mention receipts
+        lines = path.read_text(encoding="utf-8").splitlines(keepends=True)
+        path.write_text("".join(line for line in lines if RECEIPTS_FOLDER not in line), encoding="utf-8")
     names = list_names("bank/made")
     run("review bank")
     run("run bank/what-if.yaml --jobs 1")

@@ -28,6 +28,18 @@ class EveryOtherListener(journeysim.MarketRules):
         return journeysim.Exposures(told.story[keep], told.recipient[keep], told.strong[keep])
 
 
+def to_serial_numbers(table):
+    """Return a table as a reopened run gives it, with the rank of each id in its place."""
+    ids = [
+        name
+        for name in table.columns
+        if table[name].dtype == pl.String and table[name].drop_nulls().is_in([*GRAPH]).any()
+    ]
+    return table.with_columns(
+        pl.col(ids).replace_strict(sorted(GRAPH), range(len(GRAPH)), return_dtype=pl.Int64)
+    )
+
+
 @pytest.fixture(scope="module")
 def saved_run(tmp_path_factory):
     scenario = town(OPTIONS, network=GRAPH, replications=2)
@@ -135,7 +147,7 @@ def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved_run, tmp_pa
     for name in ("stories", "network", "customers"):
         path = report.export(reopened, "parquet", table=name)
         assert path == saved_run.folder / "exports" / f"{name}.parquet"
-        assert_frame_equal(pl.read_parquet(path), getattr(saved_run, name))
+        assert_frame_equal(pl.read_parquet(path), to_serial_numbers(getattr(saved_run, name)))
     second = pl.read_csv(report.export(saved_run, "csv", tmp_path / "s.csv", table="stories", replication=2))
     assert set(second["replication"]) == {1}
     with pytest.raises(InputError, match="a replication from 1 to 2"):
@@ -150,10 +162,10 @@ def test_a_run_of_another_version_keeps_its_steps_and_gets_new_stories(tmp_path)
     old = journeysim.open_run(new.folder)
     assert old.visits["customer_id"].dtype.is_integer()
     assert "node_id" not in old.visits.columns
-    assert_frame_equal(old.stories, new.stories)
+    assert_frame_equal(old.stories, to_serial_numbers(new.stories))
     changed = replace(old, metrics=old.metrics.with_columns(pl.col("value") * 1.001))
     with pytest.warns(journeysim.InputWarning, match="new simulation"):
-        assert_frame_equal(changed.stories, new.stories)
+        assert_frame_equal(changed.stories, old.stories)
 
 
 @pytest.mark.slow

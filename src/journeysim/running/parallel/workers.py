@@ -199,6 +199,7 @@ def _spawn_worker(low_priority: bool) -> _WorkerProcess:
         process.wait()
 
     pickle.dump(sys.path, process.stdin)
+    process.stdin.flush()  # after an early Ctrl-C, closing the pipe would fail on what is left in its buffer
     return _WorkerProcess(terminate, process.stdin, process.stdout)
 
 
