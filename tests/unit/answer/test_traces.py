@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import replace
 
 import networkx as nx
@@ -10,6 +9,7 @@ import numpy as np
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
+from tests.support.earlier_runs import open_as_of
 from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
 
 import journeysim
@@ -157,9 +157,7 @@ def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved_run, tmp_pa
 @pytest.mark.slow
 def test_a_run_of_another_version_keeps_its_steps_and_gets_new_stories(tmp_path):
     new = simulate(town(network=GRAPH, months=1), out=tmp_path / "old", steps=True)
-    header = json.loads((new.folder / "run.json").read_text())
-    (new.folder / "run.json").write_text(json.dumps(header | {"results": 16}))
-    old = journeysim.open_run(new.folder)
+    old = open_as_of(new.folder, 16)
     assert old.visits["customer_id"].dtype.is_integer()
     assert "node_id" not in old.visits.columns
     assert_frame_equal(old.stories, to_serial_numbers(new.stories))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 import subprocess
 import sys
@@ -64,9 +63,7 @@ def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
 def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path, monkeypatch):
     use_blank_towns(monkeypatch)
     folder = shutil.copytree(ROOT / "tests/kept/3/runs" / name, tmp_path / "run")
-    header = json.loads((folder / "run.json").read_bytes())
-    (folder / "run.json").write_text(json.dumps(header | {"results": 21}), encoding="utf-8")
-    old = journeysim.open_run(folder)
+    old = open_as_of(folder, 21)
     halved = replace(old, metrics=old.metrics.with_columns(pl.col("value") / 2))
 
     def show(run):

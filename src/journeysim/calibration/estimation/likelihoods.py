@@ -150,7 +150,7 @@ def _fit_gamma_shape(gap: float) -> float:
     k = (3 - gap + math.sqrt((gap - 3) ** 2 + 24 * gap)) / (12 * gap)
     for _ in range(5):
         k -= float((math.log(k) - special.digamma(k) - gap) / (1 / k - special.polygamma(1, k)))
-    return min(max(float(k), 0.01), 1e6)
+    return min(max(k, 0.01), 1e6)
 
 
 def _fit_weibull_shape(x: FloatArray, mean_log: float) -> float:

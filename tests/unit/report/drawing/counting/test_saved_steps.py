@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 from dataclasses import replace
 
 import polars as pl
 import pytest
 from tests.conftest import ROOT
+from tests.support.earlier_runs import open_as_of
 from tests.support.pages.slides import check_counts, check_layout, list_levels
 
 import journeysim
@@ -91,9 +91,7 @@ def test_wait_that_began_before_the_run_is_judged_across_the_back_office():
 @pytest.mark.parametrize("results", [22, 23])
 def test_older_run_names_its_delay_as_the_worst_point(results, tmp_path):
     folder = shutil.copytree(ROOT / "tests/kept/3/runs/mortgages-step-by-step-79fd1d7c", tmp_path / "run")
-    header = json.loads((folder / "run.json").read_bytes())
-    (folder / "run.json").write_text(json.dumps(header | {"results": results}), encoding="utf-8")
-    run = journeysim.open_run(folder)
+    run = open_as_of(folder, results)
     if results == 22:  # its tables could put all the blame on the next step
         is_blame = (pl.col("scope") == "need_delay") & (pl.col("metric") == "dissatisfied_fraction")
         run = replace(run, metrics=run.metrics.with_columns(pl.col("value") * ~is_blame))
