@@ -9,7 +9,6 @@ scenario: Bad month
 description: What does one bad month cost, and how much of that is due to word of mouth?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

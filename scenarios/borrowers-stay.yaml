@@ -43,7 +43,6 @@ journey:
         - {to: leave, outcome: declined, probability: 0.2}
         - {to: leave, outcome: paid out}
 
-start_date: 2027-01-04
 seed: 7
 
 market:

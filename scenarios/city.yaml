@@ -11,7 +11,6 @@ scenario: A city
 description: How many customers does a second teller retain across ten branches?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

@@ -8,7 +8,6 @@ scenario: Complaint recovery
 description: Does it pay off to resolve complaints, and to resolve them immediately?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

@@ -8,7 +8,6 @@ scenario: Fewer calls
 description: Which change saves the most calls and days per mortgage?
 journey: ../journeys/six-calls.yaml
 
-start_date: 2027-01-04
 days: 250                         # nearly 10 months, open Monday to Saturday
 replications: 5
 seed: 7

@@ -8,7 +8,6 @@ scenario: First impression
 description: What is a warm greeting worth, especially on a customer's first visit?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

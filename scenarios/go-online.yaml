@@ -8,7 +8,6 @@ scenario: Go online
 description: Does an app relieve the branch, even if it sometimes fails?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

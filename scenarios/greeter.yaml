@@ -8,7 +8,6 @@ scenario: Greeter
 description: How does the greeter affect the counter queue?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 10 min

@@ -9,7 +9,6 @@ scenario: Indifferent staff
 description: Does staff training reduce churn, and who should be trained first?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

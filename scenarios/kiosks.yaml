@@ -8,7 +8,6 @@ scenario: Machines
 description: Is it better to add a machine, or to make more use of the existing ones?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 10 min

@@ -9,7 +9,6 @@ scenario: Referral programme
 description: Does a referral reward pay off, and at what conversion rate does it break even?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

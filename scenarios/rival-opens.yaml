@@ -8,7 +8,6 @@ scenario: A rival opens
 description: How many customers does a new rival take, and which response helps?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

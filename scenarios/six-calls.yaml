@@ -8,7 +8,6 @@ scenario: Six contacts against one talk
 description: How many customers do six contacts per mortgage cost, compared with one meeting?
 journey: ../journeys/six-calls.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 3 min
 

@@ -11,7 +11,6 @@ scenario: Ten banks
 description: What is better service worth in a market of ten banks?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

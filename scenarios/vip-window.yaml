@@ -8,7 +8,6 @@ scenario: VIP window
 description: How should VIPs be served, and who waits longer as a result?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 5 min                # the wait that 50% of VIPs find acceptable

@@ -9,7 +9,6 @@ scenario: Viral video
 description: What does a viral video cost us, and is it worth responding?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 replications: 8                   # each variant is a run of its own
 target_wait: 10 min

@@ -8,7 +8,6 @@ scenario: Win-back
 description: Does it pay off to contact customers who leave, and how many must return?
 journey: ../journeys/city-branch.yaml
 
-start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import settings
 from pydantic import BaseModel
 
-from tests.support.shortcuts import shorten_holdout, shorten_market_warm_up, skip_long_horizon
+from tests.support.shortcuts import shorten_holdout, shorten_market_warm_up
 
 pytest_plugins = ["tests.support.machine", "tests.support.tiers"]
 
@@ -79,15 +79,6 @@ def _freeze_survivors() -> None:
 def root() -> Path:
     """Return the project root, which contains the built-in maps and scenarios."""
     return ROOT
-
-
-def _skip_long_horizon() -> Iterator[None]:
-    with skip_long_horizon():
-        yield
-
-
-without_long_horizon = pytest.fixture(_skip_long_horizon, scope="module", name="without_long_horizon")
-once_without_long_horizon = pytest.fixture(_skip_long_horizon, name="once_without_long_horizon")
 
 
 @pytest.fixture

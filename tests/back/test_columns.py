@@ -34,7 +34,7 @@ def read_recorded():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", SCENARIOS)
-@pytest.mark.usefixtures("short_market_warm_up", "once_without_long_horizon")
+@pytest.mark.usefixtures("short_market_warm_up")
 def test_tables_have_the_recorded_columns(scenario):
     recorded = {key: columns for key, columns in read_recorded().items() if key.startswith(f"{scenario}:")}
     assert list_columns(scenario) == recorded

@@ -11,7 +11,6 @@ import sys
 import pytest
 from tests.conftest import ROOT
 from tests.support.market.small_town import simulate, town
-from tests.support.shortcuts import skip_long_horizon
 
 OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.Calls": {"win_back": 0.3}}}
 
@@ -21,11 +20,10 @@ def compute_metrics():
     spread = {"set": {"behaviour.churn.heterogeneity": 2.5, "behaviour.churn.annual_rate": 0.16}}
     runs = [simulate(town(OPTIONS, settings=spread))]
     # The NPV adds 36 months after the same warm-up, so one market is enough for them.
-    with skip_long_horizon():
-        runs += [
-            simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
-            simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),
-        ]
+    runs += [
+        simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
+        simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),
+    ]
     return [value for run in runs for value in run.metrics["value"].to_numpy().tolist()]
 
 

@@ -20,7 +20,7 @@ from tests.support.docs import python_guide
 from tests.support.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
 from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
-from tests.support.shortcuts import shorten_roster_search, skip_long_horizon
+from tests.support.shortcuts import shorten_roster_search
 
 from journeysim import examples
 from journeysim.errors import InputError
@@ -50,7 +50,6 @@ PYTHON_SMALLER = {
 """Replacements that make a page's Python examples faster to run."""
 
 SHORTCUTS = {
-    "docs/figures.md": skip_long_horizon,
     "docs/how-to/roster.md": shorten_roster_search,
     "docs/zh/own-branch.md": shorten_roster_search,
 }

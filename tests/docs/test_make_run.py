@@ -16,7 +16,6 @@ def test_it_runs_the_example_of_the_readme():
     assert bundled == yaml.safe_load(readme.split("file=branch.yaml\n")[1].split("```")[0])
 
 
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_the_example_shortens_the_wait_and_passes_the_check_on_simpy():
     """It stays among the fast tests, however long it takes, because it is a newcomer's first command."""
     run = journeysim.run("advisers-help", replications=2, months=1, jobs=1, set={"market.warm_up_months": 1})

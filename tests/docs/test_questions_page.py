@@ -54,7 +54,6 @@ def check_options_differ(text: str, language: str, months: int, tmp_path: Path) 
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("without_long_horizon")
 def test_every_example_option_differs_from_the_baseline(tmp_path_factory: pytest.TempPathFactory) -> None:
     options = re.split(r"^(?=  \w)", questions("en"), flags=re.MULTILINE)[1:]
     assert len(options) > 30
@@ -65,6 +64,5 @@ def test_every_example_option_differs_from_the_baseline(tmp_path_factory: pytest
 
 
 @pytest.mark.claims
-@pytest.mark.usefixtures("without_long_horizon")
 def test_every_chinese_option_differs_from_the_baseline_over_a_year(tmp_path: Path) -> None:
     assert check_options_differ(questions("zh"), "zh", 12, tmp_path) > 30

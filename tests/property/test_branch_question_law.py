@@ -17,7 +17,7 @@ from journeysim.scenario.questions.measures import MEASURES
 from journeysim.scenario.questions.parsing import OF_WHOLE_OPTIONS, parse_question
 from journeysim.scenario.questions.words import list_vocabulary
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("once_without_long_horizon")]
+pytestmark = pytest.mark.slow
 
 BANK = """
 scenario: Loans

@@ -89,7 +89,6 @@ def check_tables(found: Run, option: str, days: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 @pytest.mark.parametrize("has_bookings", [False, True])
 @pytest.mark.parametrize("change", CHANGES)
 def test_notes_on_a_temporary_change_match_the_tables(change: str, has_bookings: bool):
@@ -107,7 +106,6 @@ def test_notes_on_a_temporary_change_match_the_tables(change: str, has_bookings:
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 @pytest.mark.parametrize("has_bookings", [False, True])
 def test_customers_who_move_meet_their_new_branchs_closed_days(has_bookings: bool):
     closed = {f"branches.B.hours.{day}": "closed" for day in ("tue", "wed", "sat", "sun")}

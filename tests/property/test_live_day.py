@@ -166,7 +166,6 @@ def test_a_map_with_outcomes_knows_the_history_of_inherited_cases():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_an_option_with_processes_has_live_days_in_a_market(whole_days, monkeypatch):
     data = {
         "scenario": "Relief",

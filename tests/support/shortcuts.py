@@ -1,17 +1,6 @@
 """Patches that skip simulations whose results a test ignores. Each is a context manager."""
 
-from contextlib import contextmanager
 from unittest import mock
-
-
-@contextmanager
-def skip_long_horizon():
-    """Skip the 36 months that all but plain changes simulate for their NPV alone."""
-    with (
-        mock.patch("journeysim.explore.replications.needs_long_horizon", return_value=False),
-        mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False),
-    ):
-        yield
 
 
 def shorten_settling():

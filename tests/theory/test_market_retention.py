@@ -10,7 +10,6 @@ from tests.support.market.small_town import simulate, town
 
 from journeysim import MarketRules
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
 SPREAD = {"behaviour.churn.heterogeneity": 1.2}
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from journeysim.answer.estimates.yearly.year import count_open_days_per_year
 from journeysim.running.tasks import build_first_weeks_task
+from journeysim.scenario.calendar.year_length import count_open_days_per_year
 from journeysim.scenario.loading.scenario_loader import scenario_from_journey
 from journeysim.scenario.scenario import Scenario
 

@@ -15,9 +15,9 @@ from functools import cached_property
 from typing import Protocol
 
 from journeysim.branch.demand.demand_shift import is_accepting_customers
-from journeysim.branch.model.day_plan import compute_daily_staff_cost, plan_day
+from journeysim.branch.model.day_differences import DayDifference, compare_day, iter_groups_on_duty
 from journeysim.journey.schema.model import Journey
-from journeysim.market.day_differences import differs_on_day, iter_groups_on_duty
+from journeysim.journey.yaml.document import Loc
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.retention.programmes import is_active
@@ -48,13 +48,18 @@ class BranchTiming:
     start_date: date
     months: int  # the simulated ones
 
+    def compare(self, day: date) -> DayDifference:
+        """Return how the branch differs on a date."""
+        return compare_day(self.branch.on(day), self.baseline.on(day), day)
+
     def acts_on(self, day: date) -> bool:
         """Return whether the branch is run or paid differently on a date on which either side is open."""
-        own = self.branch.on(day)
-        usual = self.baseline.on(day)
-        if own is usual or not (plan_day(own, day) or plan_day(usual, day)):
-            return False
-        return differs_on_day(own, usual, day) or _list_wages(own, day) != _list_wages(usual, day)
+        return any(self.compare(day))
+
+    def singles_out(self, day: date) -> bool:
+        """Return whether customers find the branch changed on a date, apart from changes for all days."""
+        difference = self.compare(day)
+        return difference.service if self.branch.period != self.baseline.period else difference.schedule
 
     def has_other_hours_on(self, day: date) -> bool:
         """Return whether the opening hours differ on a date."""
@@ -71,6 +76,11 @@ class BranchTiming:
         if span and self.branch.period is None and span.last != FOR_GOOD and self._repeats_roster:
             return DateRange(span.first, FOR_GOOD)
         return span
+
+    @cached_property
+    def changes_pay(self) -> bool:
+        """Whether the planned wages differ on any day."""
+        return self._find_span(lambda day: self.compare(day).pay) is not None
 
     @cached_property
     def other_hours(self) -> DateRange | None:
@@ -104,7 +114,7 @@ class BranchTiming:
             return None
         end = add_months(self.start_date, max(self.months, NPV_MONTHS))
         closed_from = None
-        for day in reversed(_list_dates(self.start_date, add_months(end, MONTHS_PER_YEAR))):
+        for day in reversed(list_dates(self.start_date, add_months(end, MONTHS_PER_YEAR))):
             if _is_open(self.branch, day):
                 break
             if day < end and self.is_closed_on(day):
@@ -120,7 +130,7 @@ class BranchTiming:
             return False
         # A change that begins in the first year, and holds from then on, leaves the later years alike.
         second_year = add_months(self.start_date, MONTHS_PER_YEAR)
-        return self.span.first < second_year and all(day < second_year for day in self._own_dates)
+        return self.span.first < second_year and all(day < second_year for day in self.own_dates)
 
     @property
     def begins_late(self) -> bool:
@@ -132,8 +142,8 @@ class BranchTiming:
         """The date for which the change waits, if any. It is as written, even if the branch is closed."""
         if self.span is None:
             return None
-        named = [day for day in self._own_dates if self.start_date < day <= self.span.first]
-        earlier = _list_dates(self.start_date, self.span.first)
+        named = [day for day in self.own_dates if self.start_date < day <= self.span.first]
+        earlier = list_dates(self.start_date, self.span.first)
         if named and any(_is_open(self.baseline, day) for day in earlier):
             return min(named)
         return None
@@ -150,7 +160,7 @@ class BranchTiming:
         """Return the first and last day on which the branches differ in some way."""
         if self._is_same:
             return None
-        before = _list_dates(self.start_date, self._lasting_year[0])
+        before = list_dates(self.start_date, self._lasting_year[0])
         first = next(filter(holds, before + self._lasting_year), None)
         if first is None:
             return None
@@ -164,27 +174,24 @@ class BranchTiming:
         return all(each is maps[0] or each.document.data == maps[0].document.data for each in maps)
 
     @cached_property
-    def _named_dates(self) -> tuple[set[date], set[date]]:
-        """The dates that the branch and its baseline spell out, as far as the record looks ahead."""
-        limit = add_months(self.start_date, max(self.months, _LOOK_AHEAD_MONTHS))
-        own, usual = (
-            {day for day in _iter_named_dates(each) if day < limit} for each in (self.branch, self.baseline)
-        )
-        return own, usual
+    def _limit(self) -> date:
+        """The date up to which the record looks ahead."""
+        return add_months(self.start_date, max(self.months, _LOOK_AHEAD_MONTHS))
 
-    @property
-    def _own_dates(self) -> set[date]:
-        own, usual = self._named_dates
-        return own ^ usual
+    @cached_property
+    def own_dates(self) -> set[date]:
+        """The dates that either the branch or its baseline spells out, and the other does not."""
+        own, usual = (_list_named_dates(each) for each in (self.branch, self.baseline))
+        return {day for _place, day in own ^ usual if day < self._limit}
 
     @cached_property
     def _lasting_year(self) -> list[date]:
         """A year after every date that is spelt out, and which therefore stands for all later ones."""
-        named = set.union(*self._named_dates)
-        first = max([self.start_date, *(day + ONE_DAY for day in named)])
+        named = _list_named_dates(self.branch) | _list_named_dates(self.baseline)
+        first = max([self.start_date, *(day + ONE_DAY for _place, day in named if day < self._limit)])
         if any(each.has_files_by_day for each in _list_maps(self.branch) + _list_maps(self.baseline)):
             first = max(first, add_months(self.start_date, max(self.months, NPV_MONTHS)))
-        return _list_dates(first, add_months(first, MONTHS_PER_YEAR))
+        return list_dates(first, add_months(first, MONTHS_PER_YEAR))
 
     @property
     def _repeats_roster(self) -> bool:
@@ -334,27 +341,33 @@ def _cover(spans: list[DateRange | None]) -> DateRange | None:
     return DateRange(min(each.first for each in known), max(each.last for each in known))
 
 
-def _iter_named_dates(branch: MarketBranch) -> Iterator[date]:
+def list_own_dates(journey: Journey, other: Journey) -> set[date]:
+    """Return the dates that either map spells out at a place where the other does not."""
+    return {day for _place, day in set(_iter_map_dates(journey)) ^ set(_iter_map_dates(other))}
+
+
+def _list_named_dates(branch: MarketBranch) -> set[tuple[Loc, date]]:
+    named = {each for journey in _list_maps(branch) for each in _iter_map_dates(journey)}
     if branch.period is not None:
-        yield from (branch.period.first, branch.period.last)
-    for journey in _list_maps(branch):
-        keys = [key for _place, key in journey.days_named()]
-        keys += [key for named in journey.calendar.names.values() for key in named]
-        for text in _DATE.findall(" ".join(keys)):
+        named |= {(("period",), day) for day in (branch.period.first, branch.period.last)}
+    return named
+
+
+def _iter_map_dates(journey: Journey) -> Iterator[tuple[Loc, date]]:
+    day_types = [((name,), key) for name, keys in journey.calendar.names.items() for key in keys]
+    for place, key in (*journey.days_named(), *day_types):
+        for text in _DATE.findall(key):
             with suppress(ValueError):  # a name that only looks like a date
-                yield date.fromisoformat(text)
+                yield place, date.fromisoformat(text)
 
 
 def _list_maps(branch: MarketBranch) -> list[Journey]:
     return [branch.journey, branch.usual or branch.journey]
 
 
-def _list_dates(first: date, end: date) -> list[date]:
+def list_dates(first: date, end: date) -> list[date]:
+    """Return the dates from the first up to, but without, the end."""
     return [first + timedelta(days=number) for number in range((end - first).days)]
-
-
-def _list_wages(journey: Journey, day: date) -> dict[str, float]:
-    return {group: round(cost, 2) for group, cost in compute_daily_staff_cost(journey, day).items() if cost}
 
 
 def _is_open(branch: MarketBranch, day: date) -> bool:

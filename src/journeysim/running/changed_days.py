@@ -14,7 +14,8 @@ from datetime import date
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.journey.calendar.days import parse_day_terms
 from journeysim.journey.schema.model import Journey
-from journeysim.market.settings import DateRange, Timeline
+from journeysim.market.settings import DateRange
+from journeysim.scenario.calendar.option_calendar import collect_open_dates, find_calendar
 from journeysim.scenario.scenario import Option, Scenario
 
 _MAX_CHANGED_SHARE = 2 / 3
@@ -43,8 +44,8 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
     for option in scenario.options:
         if option is baseline or option.processes != baseline.processes:
             continue
-        shared = sorted(_collect_open_dates(baseline) & _collect_open_dates(option))
-        dates = _find_differing_dates(option, baseline, shared)
+        calendar = find_calendar(option, baseline)
+        shared, dates = calendar.shared_dates, calendar.changed_dates
         if not 0 < len(dates) <= _MAX_CHANGED_SHARE * len(shared):
             continue
         if dates not in known and len(known) < _MAX_DAY_SETS:
@@ -58,7 +59,7 @@ def clip_set_name(name: str, scenario: Scenario) -> str:
     """Return the name of a set of days for display, with its date ranges cut to the simulated dates."""
     if not _DATE_RANGE.search(name):
         return name
-    dates = _collect_open_dates(scenario.baseline_option)
+    dates = collect_open_dates(scenario.baseline_option)
 
     def clip(match: re.Match[str]) -> str:
         first = max(match[1], str(min(dates)))
@@ -66,14 +67,6 @@ def clip_set_name(name: str, scenario: Scenario) -> str:
         return first if first == last else f"{first}..{last}"
 
     return _DATE_RANGE.sub(clip, name)
-
-
-def _collect_open_dates(option: Option) -> set[date]:
-    """Return the simulated dates on which any of our branches is open."""
-    if option.market is None:
-        return {day.date for day in option.days}
-    timeline = Timeline.of(option.market, 0)
-    return {day.date for branch in option.our_branches for day in timeline.all_open_days(branch)}
 
 
 def find_option_with_pooled_days(scenario: Scenario) -> Option | None:
@@ -114,17 +107,6 @@ def list_own_periods(option: Option, baseline: Option) -> list[DateRange]:
         for baseline_branch, branch in option.branches_beside(baseline)
         if branch.period is not None and branch.period != baseline_branch.period
     ]
-
-
-def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date]) -> frozenset[date]:
-    if periods := list_own_periods(option, baseline):
-        return frozenset(day for day in dates if any(day in period for period in periods))
-    return frozenset(
-        day
-        for before, after in _pair_maps(option, baseline)
-        for day in dates
-        if plan_day(before, day) != plan_day(after, day)
-    )
 
 
 def _pair_maps(option: Option, baseline: Option) -> list[tuple[Journey, Journey]]:

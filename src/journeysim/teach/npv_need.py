@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from journeysim.answer.estimates.scorecard import list_changed_exits
 from journeysim.catalogue.metric_table import FIGURES
-from journeysim.market.projection.programme_controls import FOLLOW_UP_CALLS
+from journeysim.market.projection.programme_controls import ALL_FOLLOW_UP_CALLS, FOLLOW_UP_CALLS
 from journeysim.scenario.questions.parsing import read_questions
 from journeysim.scenario.scenario import Scenario
 
@@ -44,6 +44,8 @@ def omit_npv(scenario: Scenario) -> Scenario:
 def _may_need_npv(figures: Iterable[str]) -> bool:
     """Return whether some figures may be missing from a run without an NPV."""
     return any(
-        each == FOLLOW_UP_CALLS or each not in FIGURES or "money" in (FIGURES[each].unit, FIGURES[each].link)
+        each in (FOLLOW_UP_CALLS, ALL_FOLLOW_UP_CALLS)
+        or each not in FIGURES
+        or "money" in (FIGURES[each].unit, FIGURES[each].link)
         for each in figures
     )

@@ -4,7 +4,6 @@ import warnings
 from typing import NamedTuple
 
 import journeysim
-from tests.support.shortcuts import skip_long_horizon
 
 BANK = {"journey": "Bank", "currency": "EUR", "margin_per_year": 300}
 
@@ -26,7 +25,7 @@ def simulate(journey, variants, seed, *, replications=2, period=None, steps=Fals
     timing = {"period": period} if period else {}
     options = {name: {"set": changes, **timing} for name, changes in variants.items()}
     scenario = {"scenario": "Laws", "journey": journey, "options": {"Today": {}} | options, **settings}
-    with warnings.catch_warnings(), skip_long_horizon():
+    with warnings.catch_warnings():
         warnings.simplefilter("ignore", UserWarning)
         return journeysim.run(
             scenario, replications=replications, seed=seed, jobs=1, progress=None, steps=steps, reuse=False

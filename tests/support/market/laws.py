@@ -8,7 +8,6 @@ import warnings
 from math import hypot, inf, log1p
 
 import journeysim
-from tests.support.shortcuts import skip_long_horizon
 
 CHURN = 0.1
 SAME, NO_GAIN = (-4, 4), (-inf, 4)
@@ -71,7 +70,7 @@ def compare(journey, variants, seed, behaviour=(), replications=2):
         "market": {"customers": 1000, "months": 12},
         "options": {"Today": {}} | {name: {"set": changes} for name, changes in variants.items()},
     }
-    with warnings.catch_warnings(), skip_long_horizon():
+    with warnings.catch_warnings():
         warnings.simplefilter("ignore", UserWarning)
         run = journeysim.run(
             scenario, replications=replications, seed=seed, jobs=1, progress=None, steps=False, reuse=False

@@ -45,7 +45,6 @@ def test_the_footer_says_what_a_range_covers_and_none_points_to_central(sampling
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_central_values_are_quoted_as_simulated():
     found = run("central", {"behaviour.churn.waiting": 0.5, "behaviour.encounters.nobody": "+50%"})
     central = compute_central_values(found.scenario)

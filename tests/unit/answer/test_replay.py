@@ -10,7 +10,6 @@ import polars as pl
 import pytest
 from tests.support.combinations import write_scenario
 from tests.support.commands import journeysim as command
-from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
 from journeysim import InputError
@@ -23,8 +22,7 @@ TABLES = ("cases", "timeline", "stories", "network", "customers")
 @pytest.fixture(scope="module")
 def current():
     """Return a new run of the earlier scenario, without the 36 months that only its NPV needs."""
-    with skip_long_horizon():
-        return journeysim.run(journeysim.open_run(EARLIER).scenario, jobs=1, steps=False, progress=None)
+    return journeysim.run(journeysim.open_run(EARLIER).scenario, jobs=1, steps=False, progress=None)
 
 
 def scale(run, metric, factor):

@@ -48,7 +48,6 @@ def saved_run(tmp_path_factory):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed"])
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(model):
     video = {"market.events.Video": VIDEO["market.events.Video"] | {"reach": 60}}
     settings = {"set": {"behaviour.word_of_mouth.relay": 0.5, **video}}
@@ -74,7 +73,6 @@ def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(mode
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_without_a_model_only_direct_event_exposures_occur():
     stories = simulate(town(OPTIONS, word_of_mouth={"model": "none"})).stories
     assert stories.select("option", "event", "sender").rows() == [("Video", "Video", None)] * 5

@@ -13,7 +13,7 @@ from journeysim import InputError, load_journey, load_scenario, what_if
 from journeysim.branch.demand.demand_shift import ExpectedVisits
 from journeysim.branch.model.day_plan import compute_expected_arrivals, plan_day
 from journeysim.journey.expected.workload import compute_arrival_mix, find_overloads
-from journeysim.market.day_differences import differs_on_day
+from journeysim.branch.model.day_differences import compare_day
 from journeysim.roster import classify_days
 
 MAP = {
@@ -121,7 +121,7 @@ def test_days_with_another_mix_get_their_own_shifts():
 def test_an_option_changes_only_the_named_days_and_segment():
     plain, peak, mixed = build(), build({OLD: {"15th": 2}}), build(SAME_TOTAL)
     assert [day for day in WEEKDAYS if plan_day(plain, day) != plan_day(peak, day)] == [FIFTEENTH]
-    assert [day for day in WEEKDAYS if differs_on_day(mixed, plain, day)] == [FIFTEENTH]
+    assert [day for day in WEEKDAYS if compare_day(mixed, plain, day).service] == [FIFTEENTH]
     assert_allclose(ExpectedVisits.between(plain, peak, WEEKDAYS, 0.8).ratio, [21 / 20, 1])
     closed = ExpectedVisits.between(peak, peak.patched({"hours.15th": "closed"}), WEEKDAYS, 0.8)
     assert_allclose(closed.missed, [48, 56])

@@ -315,7 +315,6 @@ def test_hidden_staff_change_is_not_mistaken_for_the_visible_one(open_page, serv
 
 
 @pytest.mark.usefixtures("short_market_warm_up")
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_cases_show_days_and_backlogs_but_no_duration_of_an_overloaded_team(open_page, tmp_path):
     with create_explorer(tmp_path, CASES_MAP) as explorer, serve(explorer) as server:
         page = open_page(server.address)

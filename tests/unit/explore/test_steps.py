@@ -37,7 +37,6 @@ def run_copy(snapshot):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_steps_and_cases_agree_with_run_and_with_the_patience(explorer):
     result = explorer.evaluate({"delay.apply.1": 19})
     run = run_copy(result)
@@ -55,7 +54,6 @@ def test_steps_and_cases_agree_with_run_and_with_the_patience(explorer):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_an_overloaded_team_never_has_a_duration(explorer):
     snapshots = list(explorer.stream({"staff.checkers": 1}))
     for each in snapshots:

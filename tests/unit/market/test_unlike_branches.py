@@ -27,8 +27,6 @@ from journeysim.scenario.scenario import Scenario
 from journeysim.search.branches import BranchGains, BranchRanking, rank_branches
 from journeysim.statistics import Estimate
 
-pytestmark = pytest.mark.usefixtures("once_without_long_horizon")
-
 BRANCH = {
     "journey": "Branch",
     "hours": {"mon-tue": "09:00-11:00"},

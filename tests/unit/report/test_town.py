@@ -25,7 +25,7 @@ from journeysim.report.town.story import JOIN, LEAVE, check_town, choose_replica
 from journeysim.report.town.wording import describe_cause, describe_town, write_title
 from journeysim.scenario.loading.scenario_loader import load_scenario
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_long_horizon")]
+pytestmark = pytest.mark.slow
 
 SCENARIO = yaml.safe_load("""
 scenario: Corner

@@ -41,8 +41,6 @@ _MACHINES = {"count": 9, "kind": "machine", "breakdown": {"uptime": "10 min", "r
 BREAKDOWNS = PLAIN | {"journey": JOURNEY | {"staff": {"tellers": _MACHINES}}, "options": {"Today": {}}}
 BANK = MARKET | {"market": MARKET["market"] | {"branches": {"A": {"customers": 120}, "B": {"customers": 80}}}}
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
-
 
 def run(scenario, **arguments):
     return journeysim.run(scenario, **{"jobs": 1, "steps": False} | arguments)

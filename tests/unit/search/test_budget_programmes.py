@@ -57,7 +57,6 @@ def test_programmes_are_combined_where_the_budget_allows():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_too_small_a_budget_names_the_cheapest_programme():
     result = allocate_budget(PROGRAMMES, 400, months=12)
     change, cost = result.cheapest

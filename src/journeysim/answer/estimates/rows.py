@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
+from journeysim.answer.estimates.calls import name_call_metric
 from journeysim.answer.estimates.comparable_metrics import NEVER_SERVED
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
@@ -35,6 +36,7 @@ from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
 from journeysim.answer.estimates.yearly.settled_cases import YEARLY_NET_VALUE
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.catalogue.metric_table import FIGURES, MetricEntry
+from journeysim.market.projection.programme_controls import ALL_FOLLOW_UP_CALLS, FOLLOW_UP_CALLS
 from journeysim.scenario.effects.detection import find_option_effect
 from journeysim.scenario.scenario import list_journeys
 from journeysim.statistics import Samples, paired_difference
@@ -181,6 +183,7 @@ def _is_wanted(card: Scorecard, key: MetricKey) -> bool:
         key.metric == card.closing_metric and card.has_outcomes,
         key.metric in (DAYS_TO_RESOLUTION, DAYS_TO_CLOSE) and key.metric != card.closing_metric,
         key.metric in (SATISFIED_VISITS, SATISFIED_CASES) and key.metric != card.satisfaction_metric,
+        key.metric in (FOLLOW_UP_CALLS, ALL_FOLLOW_UP_CALLS) and key.metric != name_call_metric(card),
         key.metric == NEVER_SERVED and not card.return_delays,
         # Cases that are lost early end at once, while those behind a growing backlog go uncounted.
         key.metric == NEVER_SERVED and any(map(card.has_growing_backlog, card.options)),

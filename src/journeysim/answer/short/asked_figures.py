@@ -22,6 +22,7 @@ from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import quote_name
 from journeysim.catalogue.metric_table import FIGURES
 from journeysim.language import _
+from journeysim.scenario.calendar.period import IN_PERIOD, to_yearly_key
 from journeysim.scenario.questions.parsing import Question
 
 _MAX_OPTIONS = 3
@@ -70,7 +71,8 @@ def describe_levels(ranking: Ranking, row: Row) -> str:
 
 def describe_money(ranking: Ranking, question: Question, rows: Sequence[AnswerRow]) -> str:
     """Return the sentence on the options' costs or NPVs, or nothing if the table lacks them."""
-    for row in (row for row in rows if row.key.metric in question.figures):
+    asked = set(map(to_yearly_key, question.figures))
+    for row in (row for row in rows if to_yearly_key(row.key.metric) in asked):
         cells = {
             each.name: row.cells[each.name] for each in ranking.options[:_MAX_OPTIONS] or [ranking.result]
         }
@@ -84,8 +86,20 @@ def describe_money(ranking: Ranking, question: Question, rows: Sequence[AnswerRo
             if not math.isnan(cell.value)
         }
         if levels:
-            return finish_sentence(_list_levels(FIGURES[row.key.metric].phrase, levels, is_unsure=False))
+            return finish_sentence(
+                _list_levels(_name_amount(ranking, row, next(iter(levels))), levels, is_unsure=False)
+            )
     return ""
+
+
+def _name_amount(ranking: Ranking, row: AnswerRow, option: str) -> str:
+    """Return the phrase of one of the last rows, with the time that an option's total covers."""
+    figure = FIGURES[row.key.metric]
+    if not figure.name.endswith(IN_PERIOD):
+        return figure.phrase
+    account = ranking.accounts[option]
+    period = account.period if figure.is_money or not account.freed else account.freed.period
+    return _("{amount} {period}").format(amount=figure.phrase, period=period.describe())
 
 
 def describe_break_even(ranking: Ranking) -> str:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT, NarrowedRow, sort_places
+from journeysim.answer.estimates.calls import find_call_period
 from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CLOSED_IN_TIME, SUCCESSES_IN_TIME
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import LAST_VISIT, MIN_WHOLE_AMOUNT, Row, read_row
@@ -20,6 +21,7 @@ from journeysim.branch.demand.paths import compute_queueing_share
 from journeysim.catalogue.metric_table import MetricEntry
 from journeysim.language import LocalisedText, _, get_language, gettext_noop
 from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
+from journeysim.market.projection.programme_controls import ALL_FOLLOW_UP_CALLS
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.statistics import finite_or_none
 from journeysim.utils.quantities import (
@@ -131,6 +133,7 @@ def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
         target=format_target(ranking.card),
         months=format_months(key.month or ranking.months),
         year=format_months(min(ranking.months, MONTHS_PER_YEAR)),
+        period=find_call_period(ranking.card).describe() if key.metric == ALL_FOLLOW_UP_CALLS else "",
     )
     if row.group and not as_subject:
         text = _("{figure} by {dimension}: {group}").format(

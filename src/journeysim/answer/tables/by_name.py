@@ -91,7 +91,7 @@ def _build_summary(run: ComparedRun) -> list[DataTable]:
         return [table]
     remarks = (
         describe_horizon(list_permanent_options(run), market.months),
-        describe_annualisation(market.months),
+        describe_annualisation(market),
         describe_behaviour(run.scenario),
     )
     return [replace(table, notes=(*table.notes, *map(add_full_stop, filter(None, remarks))))]

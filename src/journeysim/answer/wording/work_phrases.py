@@ -33,7 +33,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "files_a_day": Phrase(gettext_noop("{n} files a day"), formats=_VOLUME),
     "tasks_a_day": Phrase(gettext_noop("{n} customers and files a day"), formats=_VOLUME),
     "step_changes_most": Phrase(
-        gettext_noop("The largest change is at {name}, where {volume} take {hours} staff hours a year."),
+        gettext_noop("The largest change is at {name}, where {volume} take {hours} staff hours {period}."),
         formats=_WORK,
     ),
     "unstaffed_step_changes_most": gettext_noop(
@@ -42,19 +42,19 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "group_changes_most": Phrase(
         gettext_noop(
             "The largest change is for the {name}: {volume} keep them busy for {hours} hours "
-            "a year, or {utilisation} of their time."
+            "{period}, or {utilisation} of their time."
         ),
         formats=_WORK,
     ),
     # Freed time
-    "freed_time": gettext_noop("{hours} hours a year for the {team} ({share} of their work)"),
+    "freed_time": gettext_noop("{hours} hours {period} for the {team} ({share} of their work)"),
     "frees": gettext_noop("it frees {time}"),
     "adds_work": gettext_noop("It adds {time}, and saves less than that time is worth."),
     "freed_value": gettext_noop(
-        "The freed time is worth {value} a year, but money is saved only if the roster shrinks."
+        "The freed time is worth {value} {period}, but money is saved only if the roster shrinks."
     ),
     "freed_value_and_cost": gettext_noop(
-        "The freed time is worth {value} a year, against a cost of {cost}, but money is saved only if the "
+        "The freed time is worth {value} {period}, against a cost of {cost}, but money is saved only if the "
         "roster shrinks, so the results do not count it."
     ),
     "freed_without_wage": Phrase(
@@ -74,8 +74,8 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         gettext_noop("Keep {baseline}: {option} frees {time}, but {effects}."), join=join_clauses
     ),
     "work_moves": gettext_noop(
-        "The {relieved} work {fewer} hours a year less and the {burdened} {more} more; work that only moves "
-        "does not count as freed."
+        "The {relieved} work {fewer} hours {period} less and the {burdened} {more} more; work that only "
+        "moves does not count as freed."
     ),
     # The back office
     "overloaded": Phrase(
@@ -172,12 +172,9 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         ),
         priority=Priority("always", 80),
     ),
-    "untypical_months": gettext_noop(
-        "the simulated months are not typical of the year, because a starting backlog passes, so the yearly "
-        "figures may be wrong; to simulate a year, write months: 12 under market"
-    ),
     "one_off_value_gained": gettext_noop("It gains {amount} once, {timing}."),
     "one_off_value_lost": gettext_noop("It loses {amount} once, {timing}."),
+    "while_change_lasts": gettext_noop("while the change lasts"),
     "cases_finish_sooner": gettext_noop("by finishing cases sooner"),
     "cases_finish_later": gettext_noop("by finishing cases later"),
     "cases_finish_at_other_times": gettext_noop("by finishing cases at other times"),

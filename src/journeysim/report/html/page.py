@@ -115,7 +115,7 @@ def _render_run_report(run: Run) -> str:
         question=" ".join(translate_name(question).split()),
         days=days[0] if len(days) == 1 else _("{low} to {high}").format(low=days[0], high=days[-1]),
         sampled=describe_sampling(run),
-        annualised=describe_annualisation(baseline_option.market.months) if baseline_option.market else "",
+        annualised=describe_annualisation(baseline_option.market) if baseline_option.market else "",
         in_market=in_market,
         overview=_summarise_option_effects(run.on_equal_terms, in_market=in_market),
         baseline=scenario.baseline,

@@ -24,6 +24,7 @@ from journeysim.language import _, join_sentences, translate_name
 from journeysim.report.figures.chain_content import get_drawn_value
 from journeysim.report.figures.options import DOT_NOTE, compute_dot_diameter, compute_swarm_offsets
 from journeysim.report.html.page_charts import Tone, make_scale
+from journeysim.scenario.calendar.period import to_yearly_key
 
 _MAX_PANELS = 3
 _DOT_DIAMETER_PX, _DOTS_HEIGHT_PX, _DOTS_WIDTH_PX = 7, 24, 200
@@ -112,7 +113,7 @@ def _choose_rows(rows: Sequence[AnswerRow], options: Sequence[OptionResult], met
     """Return the asked rows, and then the deciding row and those that change, with one for each link."""
     deciding_metric = _DECIDING_ROWS.get(metric, metric)
     asked = [row for row in rows if row.is_asked]
-    deciding = [row for row in rows if row.key.metric == deciding_metric]
+    deciding = [row for row in rows if deciding_metric in (row.key.metric, to_yearly_key(row.key.metric))]
     changed = [row for row in rows if any(row.cells[each.name].judgement in _TONES for each in options)]
     candidates = asked + deciding[:1] + changed
     if not candidates:

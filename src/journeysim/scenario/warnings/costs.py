@@ -1,4 +1,4 @@
-"""Costs that an option misstates: staff without a wage, and a ``cost_per_year`` beside a ``period``."""
+"""Costs that an option misstates: staff without a wage, and a ``cost_per_year`` beside a change that ends."""
 
 from __future__ import annotations
 
@@ -18,11 +18,12 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.money import NPV_MONTHS, compute_discount_factors
 from journeysim.market.settings import MONTHS_PER_YEAR, add_months
 from journeysim.market.timing import find_timing
+from journeysim.scenario.calendar.option_calendar import find_calendar
 from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
 
-_PROBLEM = gettext_noop("cost_per_year counts for all three years of the NPV, even outside the period")
+_PROBLEM = gettext_noop("cost_per_year is paid every year, even outside the dates of this change")
 _HINT = gettext_noop(
     "for the period alone ({} before discounting), remove cost_per_year and write cost_once: {}"
 )
@@ -99,22 +100,23 @@ def lint_wages(scenario: Document, option: Option, baseline: Option) -> Iterator
             yield make_problem(scenario, ("options", option.name), problem, hint=hint, key=True)
 
 
-def lint_costs(scenario: Document, option: Option) -> Iterator[Problem]:
-    """Warn of an annual cost beside a period, with the ``cost_once`` that pays for the period alone.
+def lint_costs(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
+    """Warn of an annual cost beside a change for some dates, with the ``cost_once`` that covers just these.
 
-    The amount is discounted to the period's first month, in which it is paid, or a long period would cost
-    more than all three years.
+    The amount is discounted to the first month, in which it is paid, or a long period would cost more than
+    all three years.
     """
-    market = option.market
-    if market is None or not option.cost_per_year:
+    if not option.cost_per_year:
         return
-    period = market.period
-    first, last = market.start_date, add_months(market.start_date, NPV_MONTHS) - timedelta(days=1)
+    calendar = find_calendar(option, baseline)
+    period = (option.market and option.market.period) or (calendar.timing.span if calendar.ends else None)
+    first = calendar.reported.first
+    last = add_months(first, NPV_MONTHS) - timedelta(days=1)
     if period is None or (first in period and last in period):
         return
     months = _split_into_months(max(period.first, first), min(period.last, last))
     payments = months * option.cost_per_year / MONTHS_PER_YEAR
-    discount = compute_discount_factors(option.behaviour.money)
+    discount = compute_discount_factors(option.behaviour.money) if option.market else np.ones(NPV_MONTHS)
     cost_once = option.cost_once + float(payments @ discount / discount[0])
     template = _HINT_BESIDE_COST_ONCE if option.cost_once else _HINT
     hint = lazy_format(template, round(payments.sum()), round(cost_once))

@@ -60,7 +60,7 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
             )
         yield from check_new_hours(scenario, option, baseline)
         yield from _check_calendar(option)
-        yield from lint_costs(scenario, option)
+        yield from lint_costs(scenario, option, baseline)
         yield from lint_wages(scenario, option, baseline)
         yield from _check_diverted_needs(option, baseline)
         if option.market is not None:

@@ -45,7 +45,6 @@ def test_a_close_choice_between_two_methods_gets_advice_that_settles_it(twins):
     assert measure_npv_gain(full, "Plain") == pytest.approx(measure_npv_gain(full, "Dated"))
 
 
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_neither_a_distant_option_nor_one_of_the_same_method_gets_the_advice():
     options = TWINS | {
         "Dated": TWINS["Dated"] | {"cost_once": 50_000},
@@ -54,7 +53,6 @@ def test_neither_a_distant_option_nor_one_of_the_same_method_gets_the_advice():
     assert "close choice" not in read(run_bank(options, MONDAYS, MARKET))
 
 
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_a_price_and_a_dated_change_are_simulated_in_full():
     run = run_bank(TWINS | {"Rise": RISE}, MONDAYS, MARKET)
     assert list_simulated(run) == ["Dated", "Rise"]
@@ -79,7 +77,6 @@ def test_only_what_is_still_a_mean_over_branches_is_said_to_be():
     assert "states on it is a mean over all branches" in read(run_branches(at_one, states=upset))
 
 
-@pytest.mark.usefixtures("once_without_long_horizon")
 @pytest.mark.parametrize(("months", "is_close"), [(3, True), (12, False)])
 def test_less_than_a_year_makes_a_wider_gap_close(months, is_close):
     options = TWINS | {"Dated": TWINS["Dated"] | {"cost_once": 4000}, "Plain": {"set": CARE, "cost_once": 1}}

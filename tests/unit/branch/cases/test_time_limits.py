@@ -44,7 +44,6 @@ def test_estimate_of_withdrawals_does_not_round_a_short_delay():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_escalation_and_lateness_reach_the_market():
     steps = SLOW | {"review": work({"constant": "1 h"})}
     need = {"promised_within": "5 days", "deadline": {"after": "30 days", "to": "review"}}

@@ -29,7 +29,6 @@ def run(options=None, **scenario):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_a_case_that_is_never_answered_brings_one_complaint():
     found = run({"Never": {"set": points(talk__next__wait__after="900 days")}}, behaviour=ALL_COMPLAIN)
     cases = found.cases.filter(option="Never").height
@@ -38,7 +37,6 @@ def test_a_case_that_is_never_answered_brings_one_complaint():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_nobody_goes_on_waiting_for_a_contact_that_an_option_removes():
     at_once = {"remove": ["touchpoints.sign", "touchpoints.talk.next"]}
     found = run({"At once": at_once}, behaviour=ALL_COMPLAIN, set={"behaviour.effort.time": 0})

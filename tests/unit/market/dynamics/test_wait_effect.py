@@ -16,8 +16,6 @@ from journeysim.market.projection.replication import warm_up_market
 from journeysim.market.retention.tenure import TenureCurve
 from journeysim.running.tasks import build_market_task
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
-
 RATIO = "behaviour.churn.hazard_ratio_per_minute"
 ONE_TELLER = {"arrivals.volume_factor": 0.2, "staff.tellers.count": 1}
 

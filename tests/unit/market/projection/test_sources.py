@@ -54,7 +54,6 @@ def costly():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_parts_add_up_with_retellings_events_weights_and_changed_maps():
     market = {
         "word_of_mouth": {"model": "threshold"},
@@ -126,7 +125,6 @@ def test_nobody_comes_through_what_they_heard_if_nobody_talks():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_referrals_and_good_news_raise_the_share_who_came_through_what_they_heard():
     news = {"date": "2027-01-10", "story": "good", "reach": 800}
     options = {

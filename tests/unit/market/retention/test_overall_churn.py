@@ -64,7 +64,6 @@ def test_value_lost_is_the_sum_over_segments_and_over_reasons():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("effect", ["churn_factor", "win_back"])
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_the_end_of_a_programme_does_not_change_todays_churn(effect):
     lasting, ending = (
         run_bank({}, market=YEAR | {"programmes": {"Care": {effect: 0.5} | end}})

@@ -42,7 +42,6 @@ def test_a_run_from_the_first_counts_every_month_that_the_dates_touch():
         assert list_months(days[0], first, last) == [*range(first.month - 1, last.month)]
 
 
-@pytest.mark.usefixtures("without_long_horizon")
 def test_an_offer_for_march_is_paid_for_once():
     offer = {"churn_factor": 0.5, "cost_each": 1, "from": "2027-03-01", "until": "2027-03-31"}
     scenario = town(

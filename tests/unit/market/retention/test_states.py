@@ -39,7 +39,7 @@ def with_state(state, **option):
 
 
 @pytest.fixture(scope="module")
-def run(tmp_path_factory, without_long_horizon):
+def run(tmp_path_factory):
     """A run that is saved and opened again."""
     options = {
         "Count": with_state({"entering_per_year": 0.5}),
@@ -100,7 +100,6 @@ class TestRun:
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("without_long_horizon")
 def test_the_answer_notes_a_change_in_members_and_an_idle_referred_churn():
     token = {"market.programmes.R": {"referral_conversion_rate": 1e-6, "referred_churn": 0.8}}
     real = {"market.programmes.R": {"referral_conversion_rate": 0.01, "referred_churn": 0.8}}

@@ -54,7 +54,6 @@ def test_rules_that_restate_the_built_in_ones_change_nothing(name, rule):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_options_share_random_numbers_and_have_their_own_memory():
     run, plain = simulate(town(TWINS), rules=Sceptics()), simulate(town())
     for metric in ("told_bad", "heard_mean", "customers_end"):

@@ -12,7 +12,6 @@ import journeysim
 from journeysim.answer.recommendation import collect_answer_notes
 from journeysim.market.customers.shock import fading_shock, shock_customers
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
 LEAK = {"date": "2027-01-10", "story": "bad"}
 
 

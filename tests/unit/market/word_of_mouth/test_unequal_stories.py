@@ -13,7 +13,6 @@ from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.word_of_mouth import sample_stories
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
 STREAMS = RandomStreams(7, 3)
 RULES = behaviour_with(
     word_of_mouth__probability=0.25, word_of_mouth__intensity=0, word_of_mouth__told_bad=9

@@ -89,14 +89,12 @@ def test_every_public_figure_has_a_layout_test() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
 @pytest.mark.parametrize("names", [LONG, LONG[1:3], LONG[:1]], ids=["seven", "two", "one"])
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_labels_fit_in_every_figure(name: str, names: Names, busy: Run) -> None:
     assert not find_layout_faults(DRAWN[name](names, 0.05, busy))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_one_replication_is_drawn_without_intervals(name: str, busy: Run) -> None:
     figure = DRAWN[name](LONG[:2], None, busy)
     assert not find_layout_faults(figure)

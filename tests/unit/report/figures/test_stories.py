@@ -14,8 +14,6 @@ import journeysim
 from journeysim import report
 from journeysim.report.figures.town_layout import order_by_ties, place_on_disc
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
-
 
 @pytest.fixture(scope="module")
 def run():

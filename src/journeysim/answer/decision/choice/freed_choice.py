@@ -69,6 +69,9 @@ def _find_best(
     ]
     return max(
         freeing,
-        key=lambda pair: ((pair[1].value or 0.0) - card.compute_yearly_cost(pair[0]), pair[1].hours),
+        key=lambda pair: (
+            pair[1].yearly_value - card.compute_yearly_cost(pair[0]),
+            pair[1].hours / pair[1].period.compared_years,
+        ),
         default=None,
     )

@@ -13,6 +13,7 @@ from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import MIN_FREED_SHARE, STAFF_MINUTES, Levels, Workload
 from journeysim.journey.schema.patches import join_path
+from journeysim.scenario.calendar.period import Period, find_level_period
 
 _VOLUMES: dict[str, Literal["customers_a_day", "files_a_day", "tasks_a_day"]] = {
     "customers": "customers_a_day",
@@ -28,21 +29,29 @@ class FreedTime:
     """The working time that an option frees, less any that it adds for other groups."""
 
     groups: tuple[str, ...]  # those whose work falls, the largest fall first
-    hours: float  # a year
+    hours: float
     share: float  # of these groups' work in the baseline
     value: float | None  # the wages for these hours; None if a group has no wage
+    period: Period
+
+    @property
+    def yearly_value(self) -> float:
+        """The wages as they are set against an option's yearly cost, or 0 without them."""
+        return (self.value or 0.0) / self.period.compared_years
 
     @property
     def finding(self) -> Finding:
         """The hours and the groups, as part of a sentence."""
         team = tuple(map(Key, self.groups))
-        return Finding.of("freed_time", hours=Count(self.hours), team=team, share=Share(self.share))
+        return Finding.of(
+            "freed_time", hours=Count(self.hours), team=team, share=Share(self.share), period=self.period
+        )
 
     def is_worth(self, yearly_cost: float, *, lost_npv: float) -> bool:
         """Return whether the time is free or its wages cover a cost, and it does not lose far more in NPV."""
-        if self.value and lost_npv > _MAX_LOSS_YEARS * self.value:
+        if self.value and lost_npv > _MAX_LOSS_YEARS * self.yearly_value:
             return False
-        return yearly_cost <= 0 or yearly_cost < (self.value or 0.0)
+        return yearly_cost <= 0 or yearly_cost < self.yearly_value
 
 
 def find_freed_time(card: Scorecard, option: OptionResult) -> FreedTime | None:
@@ -61,7 +70,7 @@ def find_freed_time(card: Scorecard, option: OptionResult) -> FreedTime | None:
     relieved, burdened = _split_groups(card, option, discount_lost_work(card, option))
     if served.is_significant and served.gain < 0:  # then a busier group is merely short of staff
         relieved = [each for each in relieved if not each.utilisation.change > 0]
-    return _sum_freed_time(relieved, burdened, usual_hours)
+    return _sum_freed_time(relieved, burdened, usual_hours, card.get_change_period(option))
 
 
 def find_added_time(card: Scorecard, option: OptionResult) -> FreedTime | None:
@@ -69,11 +78,15 @@ def find_added_time(card: Scorecard, option: OptionResult) -> FreedTime | None:
     undone = [each.reverse() for each in _list_changed_groups(card.get_workloads(option))]
     relieved = [each for each in undone if each.hours.change < 0]
     burdened = [each for each in undone if each.hours.change > 0]
-    return _sum_freed_time(relieved, burdened, {each.name: each.hours.before for each in undone})
+    usual_hours = {each.name: each.hours.before for each in undone}
+    return _sum_freed_time(relieved, burdened, usual_hours, card.get_change_period(option))
 
 
 def _sum_freed_time(
-    relieved: Sequence[Workload], burdened: Sequence[Workload], usual_hours: Mapping[str, float]
+    relieved: Sequence[Workload],
+    burdened: Sequence[Workload],
+    usual_hours: Mapping[str, float],
+    period: Period,
 ) -> FreedTime | None:
     """Return what some groups are spared and others do not take on, or None if that is too little."""
 
@@ -89,7 +102,10 @@ def _sum_freed_time(
     if not any(is_enough(net_hours, group) for group in freed) or (has_wages and value <= 0):
         return None
     share = net_hours / sum(usual_hours[group.name] for group in freed)
-    return FreedTime(tuple(group.name for group in freed), net_hours, share, value if has_wages else None)
+    names = tuple(group.name for group in freed)
+    return FreedTime(
+        names, net_hours * period.years, share, value * period.years if has_wages else None, period
+    )
 
 
 def _count_spared_hours(group: Workload) -> float:
@@ -145,10 +161,13 @@ def find_work(card: Scorecard, option: OptionResult, said: Sequence[Finding]) ->
         if not is_in_lead:
             yield Finding.of("also", effect=Finding.of("frees", time=freed.finding))
         # An option that has more important gains is not bought for its freed time alone.
-        cost = Money(card.compute_yearly_cost(option) if is_in_lead else 0.0)
+        cost = Money(card.compute_yearly_cost(option) * freed.period.compared_years if is_in_lead else 0.0)
         if freed.value is not None:
             yield Finding.of(
-                "freed_value_and_cost" if cost > 0 else "freed_value", value=Money(freed.value), cost=cost
+                "freed_value_and_cost" if cost > 0 else "freed_value",
+                value=Money(freed.value),
+                cost=cost,
+                period=freed.period,
             )
         else:
             yield from _ask_for_wage(card, option, freed)
@@ -171,12 +190,14 @@ def _find_moved_work(card: Scorecard, option: OptionResult) -> Iterator[Finding]
         for groups in _split_groups(card, option, card.get_workloads(option))
     )
     if relieved and burdened:
+        period = card.get_change_period(option)
         yield Finding.of(
             "work_moves",
             relieved=tuple(Key(each.name) for each in relieved),
-            fewer=Count(-sum(each.hours.change for each in relieved)),
+            fewer=Count(-sum(each.hours.change for each in relieved) * period.years),
             burdened=tuple(Key(each.name) for each in burdened),
-            more=Count(sum(each.hours.change for each in burdened)),
+            more=Count(sum(each.hours.change for each in burdened) * period.years),
+            period=period,
         )
 
 
@@ -195,11 +216,14 @@ def _find_largest_change(card: Scorecard, option: OptionResult) -> Iterator[Find
         each if work.significant_metrics else Levels(each.before, each.before)
         for each in (work.volume, work.hours, work.utilisation)
     )
-    name = Key(work.name)
+    name, period = Key(work.name), find_level_period(card.run.scenario)
+    hours = hours.scale(period.years)
     amount = Finding.of(_VOLUMES[work.unit], n=volume)
     if work.rostered_hours.after:
-        yield Finding.of("group_changes_most", name=name, volume=amount, hours=hours, utilisation=share)
+        yield Finding.of(
+            "group_changes_most", name=name, volume=amount, hours=hours, utilisation=share, period=period
+        )
     elif any(hours):
-        yield Finding.of("step_changes_most", name=name, volume=amount, hours=hours)
+        yield Finding.of("step_changes_most", name=name, volume=amount, hours=hours, period=period)
     else:
-        yield Finding.of("unstaffed_step_changes_most", name=name, volume=amount, hours=hours)
+        yield Finding.of("unstaffed_step_changes_most", name=name, volume=amount, hours=hours, period=period)

@@ -11,8 +11,6 @@ from journeysim import report
 from journeysim.answer.recommendation import describe_basis
 from journeysim.answer.remarks import collect_assumptions
 
-pytestmark = pytest.mark.usefixtures("without_long_horizon")
-
 RATIO = "behaviour.churn.hazard_ratio_per_minute"
 
 

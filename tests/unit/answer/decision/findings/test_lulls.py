@@ -64,7 +64,6 @@ def test_without_a_market_each_option_starts_with_its_own_open_cases():
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_the_answer_says_that_the_waits_do_not_last():
     market = {"customers": 300, "months": 2, "warm_up_months": 1}
     answer = " ".join(str(run_bank({"Later": OPTIONS["Later"]}, CASES, market, replications=2)).split())

@@ -63,7 +63,6 @@ def test_churn_below_deaths_and_moves_is_not_credited(path):
     ],
     ids=["programme", "event"],
 )
-@pytest.mark.usefixtures("once_without_long_horizon")
 def test_a_planned_change_is_no_miss(change):
     run = run_bank({}, market=HALF_YEAR | {"churn_per_year": 0.12} | change)
     assert abs(run["Today"]["churn_per_year"] - 0.12) > 0.05

@@ -14,7 +14,6 @@ from tests.support.answers import (
     read_values,
     read_verdict,
 )
-from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
 from journeysim.answer.decision.decide import decide
@@ -75,8 +74,7 @@ def simulate(setting):
     scenario = parse_scenario(
         f"{text}{span}\nparameter_sampling: none" if "market" in setting else text + span
     )
-    with skip_long_horizon():
-        return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
+    return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
 
 
 @pytest.fixture(

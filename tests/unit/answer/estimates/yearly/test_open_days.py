@@ -5,12 +5,11 @@ from __future__ import annotations
 import pytest
 import yaml
 from tests.support.back_office import CLAIMS
-from tests.support.shortcuts import skip_long_horizon
 
 import journeysim
 from journeysim.answer.decision.findings.adverse_effects import _find_turned_away
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.estimates.yearly.year import WEEKS_PER_YEAR
+from journeysim.scenario.calendar.year_length import WEEKS_PER_YEAR
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import average_what_if
@@ -87,8 +86,7 @@ def test_those_turned_away_in_a_week_include_saturdays():
 def test_a_bank_reconciles_if_one_branch_opens_on_saturdays():
     branches = {name: {"customers": 300} for name in ("North", "South")}
     market = {"months": 1, "warm_up_months": 1, "branches": branches}
-    with skip_long_horizon():
-        run = simulate(COUNTER, {"branches.South.hours.sat": "09:00-13:00"}, market=market)
+    run = simulate(COUNTER, {"branches.South.hours.sat": "09:00-13:00"}, market=market)
     for question in ("visits by segment", "staff hours by branch"):
         total, *parts = run.table(question).filter(option="Saturday")["value"]
         assert sum(parts) == pytest.approx(total)

@@ -7,7 +7,7 @@ import json
 import pytest
 
 import journeysim
-from journeysim.answer.estimates.yearly.year import count_open_days_per_year
+from journeysim.scenario.calendar.year_length import count_open_days_per_year
 from journeysim.scenario.calendar.typical_days import has_untypical_days
 from journeysim.scenario.calendar.year import count_changed_days
 from journeysim.scenario.loading.scenario_loader import load_scenario

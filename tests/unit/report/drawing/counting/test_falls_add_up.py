@@ -15,7 +15,6 @@ from journeysim.report.drawing.counting.tally import Part
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.usefixtures("without_long_horizon"),
     pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"),
 ]
 TABLE = "satisfied-so-far"

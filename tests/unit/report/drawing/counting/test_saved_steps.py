@@ -16,7 +16,7 @@ from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.report.drawing import build_drawing_content, build_slide
 from journeysim.report.drawing.counting.tally import Part
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_long_horizon")]
+pytestmark = pytest.mark.slow
 
 DESK = {"served_by": "clerks", "service_time": "8 min"}
 FILE = {"lane": "back", "without_customer": True, "service_time": {"constant": "6 days"}}

@@ -1,12 +1,12 @@
-"""Whether two maps of a branch differ on a date."""
+"""How two maps of a branch differ on a date."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
-from journeysim.branch.model.day_plan import ServerSchedule, plan_day
+from journeysim.branch.model.day_plan import ServerSchedule, compute_daily_staff_cost, plan_day
 from journeysim.journey.expected.own_shifts import list_groups_with_own_shifts
 from journeysim.journey.schema.customers import Segment
 from journeysim.journey.schema.demand import Arrivals
@@ -20,11 +20,35 @@ _STAFFING_KEYS = StaffGroup.list_keys("roster", "contracts", "extra", "absence",
 """Keys of a staff group that define its roster and pay, as opposed to how it works."""
 
 
-def differs_on_day(journey: Journey, other: Journey, day: date) -> bool:
-    """Return whether two maps run a date differently, pay aside."""
+class DayDifference(NamedTuple):
+    """The ways in which two maps differ on a date."""
+
+    schedule: bool = False  # in the hours, the demand or the staff on duty
+    rules: bool = False  # in anything that is the same on every day, such as a service time
+    pay: bool = False
+
+    @property
+    def service(self) -> bool:
+        """Whether customers can notice a difference."""
+        return self.schedule or self.rules
+
+
+def compare_day(journey: Journey, other: Journey, day: date) -> DayDifference:
+    """Return how two maps differ on a date. They do not if both are closed."""
     if journey is other:
-        return False
-    return _differs_every_day(journey, other) or _summarise_day(journey, day) != _summarise_day(other, day)
+        return DayDifference()
+    own, usual = _summarise_day(journey, day), _summarise_day(other, day)
+    if own is None and usual is None:
+        return DayDifference()
+    return DayDifference(
+        schedule=own != usual,
+        rules=_differs_every_day(journey, other),
+        pay=_list_wages(journey, day) != _list_wages(other, day),
+    )
+
+
+def _list_wages(journey: Journey, day: date) -> dict[str, float]:
+    return {group: round(cost, 2) for group, cost in compute_daily_staff_cost(journey, day).items() if cost}
 
 
 @cache_by_identity(maxsize=256)
