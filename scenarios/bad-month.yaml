@@ -21,8 +21,8 @@ options:
 
   Bad month:
     compare_only: true
-    description: Two tellers are absent for the whole of the third month.
-    period: {from: 2027-03-04, until: 2027-04-03}
+    description: Two tellers are absent for the whole of March.
+    period: {from: 2027-03-01, until: 2027-03-31}
     set:
       staff.tellers.count: 2
     remove: [staff.tellers.shifts]    # the count of open windows replaces them
@@ -38,7 +38,7 @@ options:
   Bad month, silent:
     compare_only: true
     description: The same bad month, in a town without word of mouth.
-    period: {from: 2027-03-04, until: 2027-04-03}
+    period: {from: 2027-03-01, until: 2027-03-31}
     set:
       staff.tellers.count: 2
       behaviour.word_of_mouth.probability: 0
@@ -61,6 +61,6 @@ labels:                           # shown with --lang zh; commands and data file
       Bad month, silent: 糟糕的一个月（无人传播）
       Echo of word of mouth: 口碑的放大效应
     descriptions:
-      Bad month: 第三个月整月少两位柜员。
+      Bad month: 三月整月少两位柜员。
       Silent: 与现状相同，但没有人传播口碑，也没有人跟着亲友离开。
       Bad month, silent: 同样糟糕的一个月，但没有人传播口碑。

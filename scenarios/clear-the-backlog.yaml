@@ -8,8 +8,6 @@ scenario: Clear the backlog
 description: Can fraud claims be decided within 15 working days?
 journey: ../journeys/claims.yaml
 
-days: 80
-replications: 5
 target_wait: 20 s
 
 options:

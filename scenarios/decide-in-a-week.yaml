@@ -8,8 +8,6 @@ scenario: Decide in a week
 description: Does a credit decision in one week instead of three pay off?
 journey: ../journeys/mortgage.yaml
 
-days: 120
-replications: 10
 seed: 7
 
 options:

@@ -8,8 +8,6 @@ scenario: Fewer calls
 description: Which change saves the most calls and days per mortgage?
 journey: ../journeys/six-calls.yaml
 
-days: 250                         # nearly 10 months, open Monday to Saturday
-replications: 5
 seed: 7
 target_wait: 3 min
 

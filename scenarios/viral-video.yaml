@@ -44,7 +44,7 @@ options:
         stars: 1                  # the author of a review of 1 or 2 stars adds one
         up_to_stars: 2
         from: 2027-03-10
-        until: 2028-03-03
+        until: 2028-02-29
         cost_each: 50
 
   No video:
