@@ -31,7 +31,7 @@ from journeysim.market.customers.satisfaction import (
 )
 from journeysim.market.dynamics.bank_choice import BankChoiceSet
 from journeysim.market.dynamics.option_state import OptionState
-from journeysim.market.money import CustomerLedger, compute_discount_factors, smooth_perception
+from journeysim.market.money import CustomerLedger, compute_discount_factors
 from journeysim.market.projection.option_changes import OTHER_BRANCH_DISTANCE
 from journeysim.market.retention.churn import BASE_REASONS, ChurnCalibration, calibrate_churn, compute_hazards
 from journeysim.market.retention.harm_price import ChurnBasis
@@ -254,28 +254,3 @@ def test_npv():
     run = journeysim.run(make_scenario(options), replications=1, jobs=1, progress=None)
     found = run["Dearer"]["npv_3_years"] - run["Today"]["npv_3_years"]
     assert_allclose(found, -500 / 1.1 ** (1 / 12) - sum(100 / 1.1 ** (MONTHS / 12)))
-
-
-def test_extrapolation():
-    PAGE.states(
-        r"""N_t = (1 - \ell_t) \, N_{t-1} + g_t \, (T - N_{t-1}), \qquad
-        \ell_t = \bar{\ell} + f_t \, \Delta\ell, \qquad g_t = \bar{g} + f_t \, \Delta g""",
-        "means in its last year, plus the option's difference in its last 6 months",
-        "$1-0.825^t$ divided by its mean in those months",
-    )
-
-    def compute_rates(lost, won):
-        opening = 1000 + np.cumsum(won - lost) - (won - lost)
-        return np.array([lost / opening, won / (3000 - opening)])
-
-    t = np.arange(1.0, 16)
-    today, option = (10 + t % 4, 9 + t % 5), (10 - t / 3, 11 + t / 2)
-    mean = compute_rates(*today)[:, -12:].mean(axis=1)
-    delta = (compute_rates(*option) - compute_rates(*today))[:, -6:].mean(axis=1)
-    N = [1000 + sum(option[1] - option[0])]
-    for month in range(16, 37):
-        l, g = mean + (1 - 0.825**month) / np.mean(1 - 0.825 ** t[-6:]) * delta
-        N.append((1 - l) * N[-1] + g * (3000 - N[-1]))
-    noticed = smooth_perception(np.ones(36), compute_fading(BEHAVIOUR.satisfaction))
-    found = build_ledger(*option).extrapolate(build_ledger(*today), np.ones(36), noticed)
-    assert_allclose(found.customers[14:, 0], N)

@@ -1,4 +1,4 @@
-"""Whether a lesson needs the NPV, for which a market may have to be simulated again over 36 months."""
+"""Whether a lesson needs the NPV, for which a market is simulated for 36 months instead of its own."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def may_show_npv(scenario: Scenario) -> bool:
         for option in scenario.options
         if option.name != today.name
     )
-    # The yearly cost of a programme is its mean over the 36 months.
+    # The cost of a programme that ends is its total over the 36 months.
     return can_have_chain and (
         any(earns_money(each) or (each.market and each.market.programmes) for each in scenario.options)
         or any(_may_need_npv(question.figures) for question in read_questions(scenario))
