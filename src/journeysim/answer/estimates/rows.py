@@ -33,10 +33,13 @@ from journeysim.answer.estimates.rounded_sums import round_customers
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.uncertainty import Spread
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, Workload
+from journeysim.answer.estimates.year_parts import SUMS_OF_DAYS, find_count_period
+from journeysim.answer.estimates.yearly.calendar_parts import MonthDates, find_odd_dates
 from journeysim.answer.estimates.yearly.settled_cases import YEARLY_NET_VALUE
 from journeysim.branch.cases.timing import has_dated_withdrawals
 from journeysim.catalogue.metric_table import FIGURES, MetricEntry
 from journeysim.market.projection.programme_controls import ALL_FOLLOW_UP_CALLS, FOLLOW_UP_CALLS
+from journeysim.scenario.calendar.period import IN_PERIOD, Period
 from journeysim.scenario.effects.detection import find_option_effect
 from journeysim.scenario.scenario import list_journeys
 from journeysim.statistics import Samples, paired_difference
@@ -68,6 +71,8 @@ class Row:
     extra_decimals: int = 0
     thin: frozenset[str] = frozenset()  # the options under which the records are too few for a level
     group: tuple[str, str] | None = None  # the labels of a dimension and its group, if the key has no words
+    period: Period | None = None  # the time that a total covers, unless that is a single month
+    dates: MonthDates | None = None  # of its month, unless that is a whole calendar month
 
     @cached_property
     def decimals(self) -> int:
@@ -128,11 +133,32 @@ class Row:
         """Return the relative change. A share is measured from its nearer end, so 91% to 93% is 9 to 7."""
         pair, change = (self.reference, self.levels[option]), self.get_change(option)
         level = min(max(pair), 100 - min(pair)) if self.figure.unit == "share" else max(map(abs, pair))
-        return change and change / (level + self.figure.floor or 1.0)
+        floor = self.figure.floor * (self.period.years if self.period else 1)
+        return change and change / (level + floor or 1.0)
 
     def get_score(self, option: str) -> float:
         """Return the rank of a change: its relative size, weighted mildly by reach, or 0 unless clear."""
         return abs(self.get_relative_change(option)) * math.pow(self.reach, 0.25) * self.is_changed(option)
+
+    def scale(self, baseline: str, factors: Mapping[str, float]) -> Row:
+        """Return the row with each option's level and samples multiplied by its factor."""
+        levels = {name: level * factors[name] for name, level in self.levels.items()}
+        samples = {name: each.with_values(each.values * factors[name]) for name, each in self.samples.items()}
+        return replace(self, levels=levels, reference=levels[baseline], samples=samples)
+
+
+def choose_figure(metric: str, period: Period | None) -> MetricEntry:
+    """Return the entry under which a figure is shown, so that only a yearly amount has a yearly key."""
+    if metric not in SUMS_OF_DAYS or (period and period.is_yearly):
+        return FIGURES[metric]
+    return FIGURES[metric.removesuffix("_per_year") + IN_PERIOD]
+
+
+def find_clear_options(card: Scorecard, samples: Mapping[str, Samples]) -> frozenset[str]:
+    """Return the options whose samples differ significantly from the baseline's."""
+    usual, names = samples[card.baseline.name], [each.name for each in card.others]
+    tests = judge_differences([paired_difference(samples[name], usual) for name in names])
+    return frozenset(name for name, test in zip(names, tests, strict=True) if test.real)
 
 
 def get_scope(key: MetricKey) -> str:
@@ -231,7 +257,8 @@ def read_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -> Row:
 
 def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -> Row:
     """Return the very figure that a key names; see `read_row`."""
-    figure, run, base = FIGURES[key.metric], card.comparable_run, FIGURES[key.metric].base
+    period = find_count_period(card.run.scenario, key)
+    figure, run, base = choose_figure(key.metric, period), card.comparable_run, FIGURES[key.metric].base
     if key.metric in (MEAN_WAIT, P90_WAIT, SERVICE_LEVEL) and card.waits_cover_all_visits:
         has_queue = any(each.metrics[MEAN_WAIT].n for each in card.run.options)
         if has_queue and (is_asked or figure.is_share):
@@ -256,6 +283,8 @@ def read_exact_row(card: Scorecard, key: MetricKey, *, is_asked: bool = False) -
         rising=frozenset(option.name for option in card.options if card.is_rising(option, growing)),
         samples=samples,
         base=base,
+        period=period,
+        dates=find_odd_dates(card.run.scenario, key.month) if key.month else None,
     )
     is_mixed = (each.name for each in clear if _follows_base(card, each, row))
     return (
@@ -351,9 +380,12 @@ def _read_workload(card: Scorecard, works: Mapping[str, Workload], reach: float)
         key, quantity, tested = ("staff", first.name, "utilisation"), "utilisation", {"utilisation"}
     else:
         key, quantity, tested = ("staff", first.name, STAFF_HOURS), "hours", {STAFF_MINUTES}
-    factor, absent = (100, math.nan) if quantity == "utilisation" else (1, 0.0)
+    period = find_count_period(card.run.scenario, MetricKey(*key))
+    years = period.years if period else 1.0
+    factor, absent = (100.0, math.nan) if quantity == "utilisation" else (years, 0.0)
     levels = dict.fromkeys(card.definitions, absent)
     for option, work in works.items():
         levels[card.baseline.name], levels[option] = (factor * level for level in getattr(work, quantity))
     clear = frozenset(option for option, work in works.items() if work.significant_metrics & tested)
-    return Row(MetricKey(*key), FIGURES[key[2]], levels, levels[card.baseline.name], clear, reach)
+    figure = choose_figure(key[2], period)
+    return Row(MetricKey(*key), figure, levels, levels[card.baseline.name], clear, reach, period=period)

@@ -5,28 +5,23 @@ from __future__ import annotations
 from dataclasses import replace
 
 from journeysim.answer.estimates.asked_rows import can_split_by_days, find_rows, read_first_figure
-from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.results import MetricKey
-from journeysim.answer.estimates.rows import Row
+from journeysim.answer.estimates.rows import Row, find_clear_options
 from journeysim.answer.estimates.scorecard import CHANGED_DAYS, Scorecard, get_scorecard
 from journeysim.answer.estimates.yearly.calendar_parts import (
     MONTH,
     WEEKDAY,
+    count_calendar_days,
+    find_odd_dates,
     list_open_dates,
     name_month,
     name_weekday,
 )
 from journeysim.answer.estimates.yearly.kept_out import classify_run_days
-from journeysim.catalogue.metric_table import FIGURES, MetricEntry
-from journeysim.language import LANGUAGES, _, get_translations, gettext_noop
+from journeysim.catalogue.metric_table import FIGURES
+from journeysim.language import _
 from journeysim.scenario.questions.parsing import Question
 from journeysim.utils.units import WEEKDAYS
-
-_MONTHLY = {
-    STAFF_HOURS: (gettext_noop("staff hours"), gettext_noop("the number of staff hours")),
-    "successes_per_year": (gettext_noop("successful cases"), gettext_noop("the number of successful cases")),
-}
-"""The label and phrase of each yearly figure, when it covers one month."""
 
 
 def list_calendar_parts(card: Scorecard, question: Question) -> list[str]:
@@ -92,21 +87,23 @@ def _label_month(card: Scorecard, row: Row) -> Row:
     from journeysim.answer.records.groups import Bands, name_group
 
     month = row.key.name.removeprefix(MONTH)
-    row = replace(row, figure=_to_monthly(row.figure))
+    row = replace(row, dates=find_odd_dates(card.run.scenario, int(month)))
     if card.has_market:
         return replace(row, key=MetricKey("all", "", row.key.metric, int(month)))
+    if row.is_daily:
+        row = _spread_over_usual_days(card, row)
     name = name_group("month", Bands(), month)
     return replace(row, key=MetricKey("month", name, row.key.metric), group=(_("month"), name))
 
 
-def _to_monthly(figure: MetricEntry) -> MetricEntry:
-    if figure.name not in _MONTHLY:
-        return figure
-    labels, phrases = (
-        {str(language): get_translations(language).gettext(text) for language in LANGUAGES}
-        for text in _MONTHLY[figure.name]
-    )
-    return replace(figure, labels=labels, phrases=phrases, row=None, subject=None)
+def _spread_over_usual_days(card: Scorecard, row: Row) -> Row:
+    """Return a month's daily amount per open day of the baseline, as its total is without a market."""
+    days = {name: count_calendar_days(option)[row.key.name] for name, option in card.definitions.items()}
+    usual = days[card.baseline.name]
+    if not usual or set(days.values()) == {usual}:
+        return row
+    row = row.scale(card.baseline.name, {name: own / usual for name, own in days.items()})
+    return replace(row, clear=find_clear_options(card, row.samples))
 
 
 def has_partial_weekday(card: Scorecard) -> bool:

@@ -18,11 +18,11 @@ from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import UNCERTAIN_MARK, format_need, format_target, quote_name
 from journeysim.branch.demand.paths import compute_queueing_share
-from journeysim.catalogue.metric_table import MetricEntry
 from journeysim.language import LocalisedText, _, get_language, gettext_noop
 from journeysim.market.projection.metrics import NPV_BY_WORD_OF_MOUTH, NPV_PARTS
 from journeysim.market.projection.programme_controls import ALL_FOLLOW_UP_CALLS
 from journeysim.market.settings import MONTHS_PER_YEAR
+from journeysim.scenario.calendar.period import to_yearly_key
 from journeysim.statistics import finite_or_none
 from journeysim.utils.quantities import (
     format_amount,
@@ -76,6 +76,7 @@ class AnswerRow:
     shares: Mapping[str, float] = field(default_factory=dict)  # by option, if it is a part of an amount
     narrow: Mapping[str, Cell] = field(default_factory=dict)  # abbreviated cells, for a table without room
     rest: AnswerRow | None = None  # after a breakdown's last part, the sum of those that can be spared
+    period_key: str = ""  # replaces a yearly figure's name if the row covers another period
 
     def abbreviate(self) -> AnswerRow:
         """Return the row with any narrower cells, such as "+80k to +230k"."""
@@ -95,7 +96,7 @@ class AnswerRow:
             {"option": option, **vars(cell), "value": finite_or_none(cell.value)}
             for option, cell in self.cells.items()
         ]
-        key = self.key._replace(metric=self.figure or self.key.metric)
+        key = self.key._replace(metric=self.period_key or self.figure or self.key.metric)
         return {"link": self.link, **key._asdict(), "label": self.label.strip(), "cells": cells}
 
 
@@ -106,7 +107,11 @@ def format_row(ranking: Ranking, row: Row) -> AnswerRow:
     if is_change:
         cells[ranking.card.baseline.name] = Cell()
     label = name_row(ranking, row)
-    return AnswerRow(row.figure.link, row.key, label, cells, row.decimals, is_change, row.figure.name)
+    figure = to_yearly_key(row.figure.name)
+    period_key = "" if figure == row.figure.name else row.figure.name
+    return AnswerRow(
+        row.figure.link, row.key, label, cells, row.decimals, is_change, figure, period_key=period_key
+    )
 
 
 def format_overall(ranking: Ranking, metric: str) -> AnswerRow:
@@ -125,20 +130,24 @@ def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
         place += locate_row(ranking, row)
     if as_subject and ".." in key.name and key.of_some_days:
         place = _(" on the days affected")
-    if figure.is_total and not key.month:
-        place = _(" a year{place}").format(place=place)
-    template = _get_template(figure, as_subject=as_subject)
+    template = _get_template(row, as_subject=as_subject)
+    period = find_call_period(ranking.card) if key.metric == ALL_FOLLOW_UP_CALLS else row.period
+    if period and figure.is_total and "{period}" not in template:
+        place = _(" {period}{place}").format(period=period.describe(), place=place)
     text = template.format(
         place=_name_base(ranking, row).format(place="" if key.month and "{months}" in template else place),
         target=format_target(ranking.card),
         months=format_months(key.month or ranking.months),
         year=format_months(min(ranking.months, MONTHS_PER_YEAR)),
-        period=find_call_period(ranking.card).describe() if key.metric == ALL_FOLLOW_UP_CALLS else "",
+        period=period.describe() if period else "",
     )
     if row.group and not as_subject:
         text = _("{figure} by {dimension}: {group}").format(
             figure=text, dimension=row.group[0], group=row.group[1]
         )
+    if row.dates and not as_subject:
+        dates = row.dates.last if "{months}" in template else row.dates.describe()
+        text = _("{name} ({detail})").format(name=text, detail=dates)
     if figure.is_money:
         unit = format_currency(ranking.card.currency)
     elif figure.unit == "minutes":
@@ -148,8 +157,11 @@ def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
     return _("{first}, {second}").format(first=text, second=unit) if unit and not as_subject else text
 
 
-def _get_template(figure: MetricEntry, *, as_subject: bool) -> str:
-    if own := figure.subject if as_subject else figure.row:
+def _get_template(row: Row, *, as_subject: bool) -> str:
+    figure = row.figure
+    own = figure.subject if as_subject else figure.row
+    is_one_month = figure.is_total and not row.period
+    if own and not (is_one_month and "{period}" in own["en"]):
         return LocalisedText(own)[get_language()]
     name = figure.phrase if as_subject else figure.labels[get_language()].removeprefix("the ")
     return _("{figure}{place}").format(figure=name, place="{place}")

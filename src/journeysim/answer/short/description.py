@@ -26,6 +26,7 @@ from journeysim.answer.short.clauses import (
 from journeysim.answer.short.ranking import DROP_OUTS, Ranking
 from journeysim.answer.wording.phrases import join_all
 from journeysim.language import _
+from journeysim.scenario.calendar.period import find_total_period
 
 
 def draft_description(ranking: Ranking) -> Iterator[tuple[str, str]]:
@@ -80,7 +81,10 @@ def _describe_stories(ranking: Ranking) -> Iterator[str]:
     if len(rows) < 2 or not any(row.reference for row in rows):
         return
     good, bad = (format_figure(row, row.reference) for row in rows)
-    text = _("people hear {good} good and {bad} bad stories a year").format(good=good, bad=bad)
+    period = find_total_period(ranking.card.run.scenario).describe()
+    text = _("people hear {good} good and {bad} bad stories {period}").format(
+        good=good, bad=bad, period=period
+    )
     for row in (row for row in ranking.ranked[:4] if row.key.metric == BAD_STORIES):
         yield _("{stories}, the bad ones most often{place}").format(stories=text, place=format_place(row.key))
     yield text

@@ -9,15 +9,15 @@ from itertools import chain
 import numpy as np
 
 from journeysim.answer.estimates.comparison import STAFF_HOURS
-from journeysim.answer.estimates.rows import Row, get_scope
+from journeysim.answer.estimates.rows import Row, find_clear_options, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, list_branch_maps
 from journeysim.answer.estimates.yearly.year import find_open_dates
-from journeysim.answer.short.replies import Reply, find_clear_options
+from journeysim.answer.short.replies import Reply
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
 
-_PERIODS = ("day", "changed_days", "month")
+_PERIODS = ("day", "month")
 _OF_PEOPLE = (STAFF_HOURS, STAFF_MINUTES, "overtime_min_per_day")
 """The figures whose total leaves out machines."""
 
@@ -27,8 +27,9 @@ def are_summable(reply: Reply) -> bool:
     if len(reply.rows) < 2:
         return False
     first = reply.rows[0]
-    is_part_of_year = first.key.scope == "day" and first.figure.name.endswith("_per_year")
-    is_average = get_scope(first.key) in _PERIODS and not (first.figure.is_total or is_part_of_year)
+    if first.key.scope == "changed_days":  # which overlap, and are not all days
+        return False
+    is_average = get_scope(first.key) in _PERIODS and not (first.figure.is_total or first.period)
     return first.is_amount and not is_average
 
 
@@ -39,8 +40,8 @@ def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
     if any(level < 0 for row in reply.rows for level in row.levels.values()):
         return {}
     first, whole = reply.rows[0], reply.total
-    # The total does not cover a back office's files, the months after a year, or each branch's own days.
-    has_other_base = any(row.key.scope == "work" or row.key.month for row in reply.rows)
+    # The total does not cover a back office's files, or each branch's own days.
+    has_other_base = any(row.key.scope == "work" for row in reply.rows)
     if (
         not whole
         or whole.key.metric != first.key.metric
@@ -131,7 +132,12 @@ def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
         return []
     if card.has_market or len({len(option.days) for option in card.definitions.values()}) == 1:
         return [_("Each part is an average over its own open days, so the parts do not add up to the total.")]
-    text = _("Each part is an average over its own open days, but the total is per open day of {baseline}.")
+    if get_scope(reply.rows[0].key) == "month":
+        text = _("The months and their total are averages per open day of {baseline}.")
+    else:
+        text = _(
+            "Each part is an average over its own open days, but the total is per open day of {baseline}."
+        )
     return [text.format(baseline=quote_name(card.baseline.name))]
 
 

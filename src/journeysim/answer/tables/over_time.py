@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 
 import polars as pl
 
@@ -12,9 +12,9 @@ from journeysim.answer.derived import estimate_retention
 from journeysim.answer.estimates.compared_run import ComparedRun
 from journeysim.answer.estimates.comparison import SERVICE_LEVEL
 from journeysim.answer.estimates.effects import MEAN_WAIT
+from journeysim.answer.estimates.yearly.calendar_parts import MonthDates
 from journeysim.answer.metric_columns import build_column, format_estimate_cells
 from journeysim.language import _, translate_name
-from journeysim.market.settings import add_months
 from journeysim.utils.quantities import format_duration
 from journeysim.utils.text_tables import DataTable, wrap_heading
 
@@ -22,17 +22,16 @@ _HEADING_WIDTH = 18
 _RETENTION_SCHEMA = pl.Schema({"option": str, "month": int, "mean": float, "low": float, "high": float})
 
 
-def compute_month_dates(run: ComparedRun, month: int) -> tuple[date, date]:
-    """Return the first and last day of a market's month. Months count from 1, and begin on ``start_date``."""
+def compute_month_dates(run: ComparedRun, month: int) -> MonthDates:
+    """Return the first and last day of a market's month."""
     market = run.scenario.baseline_option.market
     assert market is not None
-    return add_months(market.start_date, month - 1), add_months(market.start_date, month) - timedelta(1)
+    return MonthDates.of_market(market, month)
 
 
 def add_dates_to_table(run: ComparedRun, table: DataTable, months: Iterable[int]) -> DataTable:
     """Return a table that has a row for each of the months with their dates as its second column."""
-    spans = (compute_month_dates(run, month) for month in months)
-    dates = (_("{low} to {high}").format(low=first, high=f"{last:%m-%d}") for first, last in spans)
+    dates = (compute_month_dates(run, month).describe() for month in months)
     rows = zip((table.head, *table.rows), (_("calendar dates"), *dates), strict=True)
     head, *body = ((row[0], text, *row[1:]) for row, text in rows)
     return replace(table, head=head, rows=tuple(body))

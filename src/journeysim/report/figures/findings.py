@@ -14,6 +14,7 @@ from journeysim.answer.estimates.rows import Row, read_row
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.short.cells import format_figure
 from journeysim.language import _, translate_name
+from journeysim.scenario.calendar.period import find_run_period, find_total_period
 
 
 def join_clauses(finding: str, effect: str = "") -> str:
@@ -44,9 +45,12 @@ def state_retention_range(cards: Sequence[Scorecard], segment: str = "") -> str:
 
 
 def state_stories_range(cards: Sequence[Scorecard]) -> str:
-    """Say how many bad and good stories people hear a year in the baselines of some runs."""
+    """Say how many bad and good stories people hear in the baselines of runs of the same length."""
     bad, good = (_format_baselines(cards, MetricKey("all", "", each)) for each in (BAD_STORIES, GOOD_STORIES))
-    return _("People hear {bad} bad and {good} good stories a year").format(bad=bad, good=good)
+    periods = {find_total_period(card.run.scenario) for card in cards}
+    period = periods.pop() if len(periods) == 1 else find_run_period(cards[0].run.scenario.baseline_option)
+    text = _("People hear {bad} bad and {good} good stories {period}")
+    return text.format(bad=bad, good=good, period=period.describe())
 
 
 def _format_baselines(cards: Sequence[Scorecard], key: MetricKey) -> str:
@@ -94,7 +98,7 @@ def _describe_share(row: Row, option: OptionResult) -> str:
 
 
 def state_stories(card: Scorecard, option: OptionResult | None) -> str:
-    """Say how many bad and good stories people hear a year, and which numbers an option clearly changes."""
+    """Say how many bad and good stories people hear, and which numbers an option clearly changes."""
     bad, good = (read_row(card, MetricKey("all", "", metric)) for metric in (BAD_STORIES, GOOD_STORIES))
     finding = state_stories_range([card])
     if option is None:

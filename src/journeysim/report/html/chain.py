@@ -32,7 +32,6 @@ from journeysim.answer.wording.figures import (
     format_value,
 )
 from journeysim.language import _, join_sentences, translate_name
-from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.report.figures.findings import describe_no_difference, qualify, state_retention, state_stories
 from journeysim.report.html.chain_money import build_money_part
 from journeysim.report.html.chain_parts import (
@@ -43,6 +42,7 @@ from journeysim.report.html.chain_parts import (
     label_months,
 )
 from journeysim.report.html.page_charts import Bar, BarChart, lay_out_lines
+from journeysim.scenario.calendar.period import find_total_period
 from journeysim.utils.quantities import format_signed
 from journeysim.utils.units import HALF_HOUR_MIN, format_time
 
@@ -373,15 +373,11 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
 
 
 def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
-    """Compare the numbers of bad and of good stories heard a year."""
-    market = context.card.run.scenario.baseline_option.market
-    if market is None:
+    """Compare the numbers of bad and of good stories heard."""
+    if not context.card.has_market:
         return None
     told = {
-        option.name: (
-            get_mean(option, "told_bad") * MONTHS_PER_YEAR / market.months,
-            get_mean(option, "told_good") * MONTHS_PER_YEAR / market.months,
-        )
+        option.name: (get_mean(option, "told_bad"), get_mean(option, "told_good"))
         for option in context.card.options
     }
     if not any(bad + good > 0 for bad, good in told.values()):
@@ -396,7 +392,7 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
         name = translate_name(option.name)
         bars.append(Bar(name, (("bad", -its_bad), ("good", its_good)), f"{its_good:,.0f}", f"{its_bad:,.0f}"))
     chart = BarChart(
-        _("Stories heard a year"),
+        _("Stories heard {period}").format(period=find_total_period(context.card.run.scenario).describe()),
         tuple(bars),
         (("bad", _("bad stories heard")), ("good", _("good stories heard"))),
     )

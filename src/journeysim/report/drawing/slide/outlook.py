@@ -11,12 +11,12 @@ from journeysim.answer.estimates.gain_sources import KEPT
 from journeysim.answer.estimates.results import MetricKey
 from journeysim.answer.estimates.rows import Row, read_row
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.answer.remarks import format_horizon
 from journeysim.answer.run_result import Run
 from journeysim.answer.short.cells import format_figure
+from journeysim.answer.short.clauses import format_horizon
 from journeysim.language import _
-from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.report.drawing.replicated import ReplicatedValue
+from journeysim.scenario.calendar.period import find_total_period
 from journeysim.scenario.options.building import count_our_customers
 from journeysim.utils.tones import BETTER, WORSE, Tone
 
@@ -67,11 +67,11 @@ def build_outlook(run: Run, options: Sequence[str]) -> Outlook | None:
         )
 
     leavers = tuple(_count_leavers(run, name, options[0]) for name in options)
-    span = _("a year") if market.months == MONTHS_PER_YEAR else format_horizon(run.scenario)
-    leaving = build("leave", _("Customers lost in {span}").format(span=span), kept)
+    period = find_total_period(run.scenario).describe()
+    leaving = build("leave", _("Customers lost in {span}").format(span=format_horizon(market.months)), kept)
     figures = (
-        build("bad", _("Bad stories heard a year"), bad),
-        build("good", _("Good stories heard a year"), good),
+        build("bad", _("Bad stories heard {period}").format(period=period), bad),
+        build("good", _("Good stories heard {period}").format(period=period), good),
         replace(leaving, values=leavers, texts=tuple(f"{n:,}" for n in leavers), scale=max(leavers)),
     )
     return Outlook(_("With {n} customers").format(n=f"{customers:,}"), figures)
