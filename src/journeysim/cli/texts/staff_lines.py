@@ -24,7 +24,7 @@ from journeysim.journey.expected.closed_dates import get_actual_hours
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.recorded_days import is_roster_unchanged
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
-from journeysim.journey.schema.shift_work import Employee, Shift
+from journeysim.journey.schema.shift_work import Shift
 from journeysim.language import _, add_details, gettext_noop, translate_name, translate_plural
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.quantities import format_mean_duration
@@ -61,8 +61,8 @@ def describe_staff(journey: Journey, first_day: date) -> Iterator[Line]:
         for label, shift in (group.shifts or {}).items():
             title = _("{group}, shift {name}").format(group=translate_name(name), name=translate_name(label))
             yield Line(join_clauses(title, _describe_shift(shift)), label)
-        people = (group.people or {}).items()
-        for line in group_alike({person: _describe_contract(journey, each) for person, each in people}):
+        people = group.people or ()
+        for line in group_alike({person: _describe_contract(journey, group, person) for person in people}):
             yield line._replace(text=_(", ").join((translate_name(name), line.text)))
 
 
@@ -158,12 +158,17 @@ def _describe_shift(shift: Shift) -> Iterator[str]:
         yield add_details(text, [format_span(shift.between)] if shift.between else [])
 
 
-def _describe_contract(journey: Journey, employee: Employee) -> Iterator[str]:
+def _describe_contract(journey: Journey, group: StaffGroup, name: str) -> Iterator[str]:
+    employee = journey.people[name]
     yield from describe_settings(journey, employee, _CONTRACT_PHRASES)
     if isinstance(employee.on, dict):
         yield format_timetable(employee.on, _format_availability)
     elif employee.on != "every day":
         yield list_days(employee.on)
+    if group.shifts and any(
+        name in group.list_on_contract(journey.calendar, day) for day in journey.open_dates
+    ):
+        yield _("hours spread evenly in weeks without a shift")
 
 
 def _format_availability(window: Span) -> str:

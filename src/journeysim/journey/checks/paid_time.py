@@ -1,6 +1,6 @@
 """Where paid time differs from the roster: new midday closures, breaks beside a closure, and contracts.
 
-A roster that is derived from contracts costs exactly those, although its shifts are rounded to half hours.
+Shifts that are derived from contracts cost exactly those, although they are rounded to half hours.
 Shifts with names cost each person's contract, or their shifts if these are longer. A count, or shifts without
 names, cost their hours, but at least the contracts of those whom no shift names.
 """
@@ -137,7 +137,9 @@ def _compute_week_balance(
     worked: dict[str, float] = {}
     for work in (work for of_group in works.values() for work in of_group):
         worked[work.name] = worked.get(work.name, 0.0) + work.paid_min
-    shortfall = sum(max(due[name] - worked[name], 0) for name in due if name in worked)
+    on_contract = journey.staff[group].list_on_contract(journey.calendar, week[0])
+    balances = {name: due[name] - worked[name] for name in due if name in worked}
+    shortfall = sum(each for name, each in balances.items() if each > 0 or name in on_contract)
     # Employees whom no shift names are the ones who fill the count and the shifts without names.
     unassigned = sum(due[name] for name in due if name not in worked)
     unnamed = sum(work.paid_min for work in works[group] if not work.name)

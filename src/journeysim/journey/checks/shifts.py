@@ -126,13 +126,13 @@ def warn_of_unused_contracts(checker: MapChecker) -> None:
     journey = checker.journey
     own = list_groups_with_own_shifts(journey)
     for group_name, group in journey.staff.items():
-        is_spread = group.follows_contracts(journey.calendar, journey.calendar.example_week[0])
+        spread = group.list_on_contract(journey.calendar, journey.calendar.example_week[0])
         unused = [
             f"{name} {hours:g}"
             for name, employee in (group.people or {}).items()
-            if (hours := _compute_unusable_hours(journey, employee, is_spread=is_spread)) > 0
+            if (hours := _compute_unusable_hours(journey, employee, is_spread=name in spread)) > 0
         ]
-        if unused and (is_spread or group_name not in own):
+        if unused and (spread or group_name not in own):
             people = (group.people or {}).values()
             is_week_short = any(
                 _compute_unusable_hours(journey, each, is_spread=False) > 0 for each in people
@@ -172,7 +172,7 @@ _MAX_IDLE_SHARE = 0.5
 
 
 def warn_of_idle_contracts(checker: MapChecker) -> None:
-    """Warn about each group whose shifts have no place for some employees with a contract."""
+    """Warn about each group whose shifts without names have no place for some employees with a contract."""
     journey = checker.journey
     for group in journey.staff:
         if idle := find_idle_employees(journey, group):
@@ -185,7 +185,7 @@ def warn_of_idle_contracts(checker: MapChecker) -> None:
 
 
 def find_idle_employees(journey: Journey, group: str) -> list[str]:
-    """Return a group's employees whom no shift names, if some week's shifts cannot use them all."""
+    """Return a group's employees whom no shift names, if they share too few places without names."""
     staff, calendar = journey.staff[group], journey.calendar
     if not staff.people or not staff.shifts or isinstance(staff.count, RosterFile):
         return []
@@ -194,7 +194,7 @@ def find_idle_employees(journey: Journey, group: str) -> list[str]:
     others = {name: each for name, each in staff.people.items() if name not in named}
     if others:
         for monday in sorted({day - day.weekday() * ONE_DAY for day in journey.open_dates}):
-            if not staff.is_planned(calendar, monday):
+            if not staff.is_planned(calendar, monday) or staff.list_on_contract(calendar, monday):
                 continue
             week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
             for name, employee in others.items():

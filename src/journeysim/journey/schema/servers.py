@@ -25,6 +25,7 @@ from journeysim.journey.schema.queue_rules import SpeedUp
 from journeysim.journey.schema.shift_work import (
     COUNT_OR_NAMES,
     Contract,
+    Employee,
     Shift,
     adjust_shift_headcount,
     build_contract_shifts,
@@ -404,6 +405,8 @@ class StaffGroup(StrictModel):
     )
 
     _leave: Mapping[str, list[str]] = PrivateAttr({})
+    # The day keys on which other groups' shifts name each of this group's employees.
+    _lent: Mapping[str, list[str]] = PrivateAttr({})
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         has_both = self.cost_per_year is not None and "cost_per_hour" in self.model_fields_set
@@ -539,7 +542,7 @@ class StaffGroup(StrictModel):
     def shifts_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> dict[str, Shift]:
         """Return the staff group's shifts on a date.
 
-        They are derived from contracts if that week has no planned shifts.
+        They include those derived for the employees in `list_on_contract`.
         """
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
@@ -551,14 +554,36 @@ class StaffGroup(StrictModel):
             )
         if self.count is not None and not self.replaced_shifts:
             return shifts
-        if self.people and hours is not None and self.follows_contracts(calendar, day):
-            shifts = build_contract_shifts(self.people, calendar, day, hours)
+        if self.people and hours is not None and (names := self.list_on_contract(calendar, day)):
+            derived = build_contract_shifts(self.people, calendar, day, hours)
+            shifts = {name: shift for name, shift in derived.items() if name in names} | shifts
         return adjust_shift_headcount(shifts, self._count_extra_staff(calendar, day))
 
-    def follows_contracts(self, calendar: Calendar, day: date) -> bool:
-        """Return whether the shifts in the calendar week of a date are derived from contracts."""
+    def list_on_contract(self, calendar: Calendar, day: date) -> tuple[str, ...]:
+        """Return the employees whose shifts in the calendar week of a date are derived from their contracts.
+
+        They are those whom no shift of that week names, unless they fill a count or shifts without names.
+        """
         has_count = self._named_table or (self.count is not None and not self.replaced_shifts)
-        return bool(self.people) and not has_count and not self.is_planned(calendar, day)
+        if not self.people or has_count:
+            return ()
+        if not self.is_planned(calendar, day):
+            return tuple(self.people)
+        monday = day - timedelta(days=day.weekday())
+        return _list_unplanned_people(calendar, self.people, self.shifts, self._lent, monday)
+
+    def follows_contracts(self, calendar: Calendar, day: date) -> bool:
+        """Return whether all the shifts in the calendar week of a date are derived from contracts."""
+        return bool(self.list_on_contract(calendar, day)) and not self.is_planned(calendar, day)
+
+    def list_named_days(self) -> list[tuple[str, str]]:
+        """Return each name in the group's shifts with each of its day keys. A roster file always applies."""
+        shifts = (self.shifts or {}).values()
+        named = [(name, key) for shift in shifts for name in shift.names for key in shift.keys]
+        if table := self._named_table:
+            in_file = (shift for of_day in (table.shifts or {}).values() for shift in of_day.values())
+            named += sorted({(name, "every day") for shift in in_file for name in shift.names})
+        return named
 
     @property
     def _named_table(self) -> RosterTable | None:
@@ -673,6 +698,27 @@ def _is_week_planned(
     return is_in_table or any(
         shift.is_worked_on(calendar, day) for day in week for shift in (shifts or {}).values()
     )
+
+
+@cache_by_identity(maxsize=4096, by_value=["monday"])
+def _list_unplanned_people(
+    calendar: Calendar,
+    people: Mapping[str, Employee],
+    shifts: Mapping[str, Shift] | None,
+    lent: Mapping[str, list[str]],
+    monday: date,
+) -> tuple[str, ...]:
+    """Return the employees for whom a week's shifts have no place. A shift's ``except`` is time off."""
+    week = [monday + timedelta(days=number) for number in range(DAYS_PER_WEEK)]
+
+    def is_in_week(keys: Iterable[str]) -> bool:
+        return any(calendar.holds(key, day) for key in keys for day in week)
+
+    own = (shifts or {}).values()
+    if any(shift.is_worked_on(calendar, day) for shift in own if not shift.names for day in week):
+        return ()
+    named = {name for shift in own if is_in_week(shift.keys) for name in shift.names}
+    return tuple(name for name in people if name not in named and not is_in_week(lent.get(name, ())))
 
 
 def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: OpeningHours) -> StepFunction:

@@ -1,9 +1,9 @@
 """Employees and shifts: contracts, working hours and staggered breaks.
 
 ``staff.tellers.people`` holds an `Employee` for each name. A `Shift` defines who works when. Its ``people``
-are a number or a list of names, which can include employees of other groups. If a group has neither shifts
-nor a count, `build_contract_shifts` derives a shift for each employee. `Journey.people` lists all names, and
-`StaffGroup.is_away` tells whether an employee is on leave on a date.
+are a number or a list of names, which can include employees of other groups. `build_contract_shifts` derives
+shifts for the employees who have none in a week (`StaffGroup.list_on_contract`). `Journey.people` lists all
+names, and `StaffGroup.is_away` tells whether an employee is on leave on a date.
 """
 
 from __future__ import annotations

@@ -35,7 +35,7 @@ class _WeekHours:
     counted: float = 0.0
     in_shifts: float = 0.0
     names: set[str] = field(default_factory=set)  # of the employees with a shift
-    follows_contracts: bool = False  # whether the shifts are derived, so that no change can name them
+    on_contract: tuple[str, ...] = ()  # the employees whose shifts are derived, so that no change names them
 
     @property
     def total(self) -> float:
@@ -103,7 +103,7 @@ def _list_mondays(journey: Journey) -> list[date]:
 def _sum_week(group: StaffGroup | None, journey: Journey, monday: date) -> _WeekHours:
     if group is None:
         return _WeekHours()
-    week = _WeekHours(follows_contracts=group.follows_contracts(journey.calendar, monday))
+    week = _WeekHours(on_contract=group.list_on_contract(journey.calendar, monday))
     for day, hours in journey.hours_of(monday + timedelta(days=number) for number in range(7)).items():
         counts = [*group.counted_on(journey.calendar, day, hours), (hours.close_min, 0)]
         week.counted += sum(count * (end - start) for (start, count), (end, _) in pairwise(counts)) / 60
@@ -152,8 +152,8 @@ def _find_lost_hours(
     # Shifts that are stated whole are a new roster, in which those without names can have room for everybody.
     names = find_idle_employees(journey, str(loc[1])) if is_whole else group.people or ()
     for before, after in weeks:
-        idle = [name for name in names if name in before.names - after.names]
-        if idle and before.follows_contracts:
+        idle = [name for name in names if name in before.on_contract and name in before.names - after.names]
+        if idle:
             break
     else:
         return

@@ -248,13 +248,12 @@ def test_first_shift_takes_contracts_off_the_roster_and_the_offered_line_adds_it
     assert after - before == added
 
 
-def test_shift_for_one_employee_takes_the_others_off_until_they_have_shifts_too():
-    first = {"staff.clerks.shifts.early": {"people": "Ida", "on": "mon-wed"}}
-    (found,) = load_contracts(first).unasked_changes
-    assert found.effect.startswith("takes Jon off")
-    assert found.hint == "to plan the whole roster, give each of them a shift too"
-    second = {"staff.clerks.shifts.late": {"people": "Jon", "on": "thu-sat"}}
-    assert not load_contracts(first | second).unasked_changes
+def test_shift_without_names_takes_off_those_who_followed_their_contracts_in_a_planned_week():
+    noon = {"staff.hosts.shifts.noon": {"people": 1, "on": "tue"}}
+    shared = {"staff.hosts.people.Cy": 12}
+    scenario = journeysim.what_if(read(CONTRACTS), {"Today": {}, "New": {"set": noon}}, set=shared)
+    (found,) = scenario.unasked_changes
+    assert found.effect.startswith("takes Cy off")
 
 
 @pytest.mark.parametrize(
@@ -264,6 +263,7 @@ def test_shift_for_one_employee_takes_the_others_off_until_they_have_shifts_too(
         "staff.clerks.count: '+1'",
         "staff.clerks.people.Kim: 12",
         "staff.clerks.people.Jon: 6",
+        "staff.clerks.shifts.early: {people: Ida, on: mon-wed}",
         "staff.clerks.shifts: {all: {people: 1, on: mon-sat}}",
         "hours.sat: closed",
         "staff.hosts.shifts.extra.people: 1",
@@ -297,7 +297,6 @@ def load_full_time(change):
     ("shifts", "idle"),
     [
         ("extra: {people: 1, on: mon-fri}", "Ida, Jon"),
-        ("extra: {people: Ida, on: mon-fri}", "Jon"),
         ("extra: {people: 1, on: 2027-02-10}", "Ida, Jon"),
     ],
 )
@@ -321,6 +320,7 @@ def test_shifts_without_a_place_for_everybody_draw_one_warning_in_a_map_or_an_op
     ("shifts", "more"),
     [
         ("all: {people: 2, on: mon-fri, hours: 09:00-13:00}", ""),
+        ("all: {people: Ida, on: mon-fri}", ""),
         ("all: {people: Ida, on: mon-fri}", "count: 1, "),
         ("all: {people: Ida, on: 2027-02-08..2027-02-12}", "absent: {2027-02-08..2027-02-12: [Jon]}, "),
     ],

@@ -116,8 +116,10 @@ class DayLookups(QueueLookups):
         if day not in self._kinds:
             dates = (day, day - timedelta(days=1)) if self._has_night_shifts else (day,)
             matches = (self.calendar.holds(key, date_) for date_ in dates for key in self.day_keys)
-            planned = (group.is_planned(self.calendar, day) for group in self.staff.values() if group.people)
-            self._kinds[day] = *matches, *planned
+            groups = [group for group in self.staff.values() if group.people]
+            planned = (group.is_planned(self.calendar, day) for group in groups)
+            on_contract = (group.list_on_contract(self.calendar, day) for group in groups)
+            self._kinds[day] = *matches, *planned, *on_contract
         return self._kinds[day]
 
     @cached_property

@@ -1,0 +1,91 @@
+"""Somebody whom no shift of a planned week names follows their contract, and is paid exactly that."""
+
+from datetime import date, timedelta
+
+import pytest
+
+import journeysim
+from journeysim.branch.model.day_plan import compute_daily_staff_cost
+from journeysim.cli.texts.read_back import read_back
+from journeysim.journey.checks.duties import list_daily_work
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS
+
+pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+
+PLANNED, MONDAY = "2027-03-01..2027-03-05", date(2027, 3, 1)
+EARLY = {"people": ["Ida"], "on": PLANNED, "hours": "09:00-11:00"}
+
+
+def make_map(shifts=(), host_shifts=(), **clerks):
+    """Return a desk that opens for 20 hours a week, with contracts of 10 and 15 hours."""
+    clerks = {"people": {"Ida": 10, "Jon": 15}, "shifts": {"early": EARLY} | dict(shifts)} | clerks
+    hosts = {"shifts": {"day": {"people": 1, "on": "mon-fri"}} | dict(host_shifts)}
+    return {
+        "journey": "Quay",
+        "hours": {"mon-fri": "09:00-13:00"},
+        "arrivals": "12 per hour",
+        "staff": {"clerks": {"cost_per_hour": 1, **clerks}, "hosts": hosts},
+        "touchpoints": {
+            "door": {"served_by": "hosts", "service_time": "1 min"},
+            "desk": {"served_by": "clerks", "service_time": "5 min"},
+        },
+    }
+
+
+def measure_week(data, monday=MONDAY):
+    """Return the hours that each clerk works, and the wages of them all."""
+    journey, hours = journeysim.load_journey(data), {}
+    week = [monday + timedelta(number) for number in range(5)]
+    for work in (work for day in week for work in list_daily_work(journey, "clerks", day)):
+        hours[work.person] = hours.get(work.person, 0) + sum(end - start for start, end in work.spans) / 60
+    return hours, round(sum(compute_daily_staff_cost(journey, day)["clerks"] for day in week), 2)
+
+
+@pytest.mark.parametrize(
+    ("data", "hours", "wages"),
+    [
+        (make_map(), {"Ida": 10, "Jon": 15}, 25),
+        # Derived shifts are rounded to half hours, and wages are not.
+        (make_map(people={"Ida": 10, "Jon": 14}), {"Ida": 10, "Jon": 15}, 24),
+        (make_map({"later": {"people": ["Jon"], "on": "2027-06-01"}}), {"Ida": 10, "Jon": 15}, 25),
+        (make_map({"own": {"people": ["Jon"], "on": "2027-03-02"}}), {"Ida": 10, "Jon": 4}, 25),
+        (make_map({"own": {"people": ["Jon"], "on": "mon", "except": PLANNED}}), {"Ida": 10}, 25),
+        (make_map(host_shifts={"lent": {"people": ["Jon"], "on": PLANNED}}), {"Ida": 10}, 10),
+        (make_map({"open": {"people": 1, "on": PLANNED}}), {"Ida": 10, 1: 20}, 30),
+        (make_map(absent={"2027-03-02": ["Jon"]}), {"Ida": 10, "Jon": 12}, 25),
+    ],
+    ids=["unnamed", "rounded", "named later", "named", "time off", "lent", "place without a name", "absent"],
+)
+def test_hours_and_wages_of_a_planned_week(data, hours, wages):
+    assert measure_week(data) == (hours, wages)
+
+
+def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
+    shifts = {"early": EARLY | {"on": "2027-03-01"}, "late": {"people": ["Jon"], "on": "2027-03-08"}}
+    journey = journeysim.load_journey(make_map(shifts))
+    tuesdays = [date(2027, 3, day) for day in (2, 9, 16)]
+    assert len({journey.kind_of(day) for day in tuesdays}) == 3
+    at_work = [[work.person for work in list_daily_work(journey, "clerks", day)] for day in tuesdays]
+    assert at_work == [["Jon"], ["Ida"], ["Ida", "Jon"]]
+
+
+def test_check_says_who_follows_a_contract_and_does_not_warn():
+    journey = journeysim.load_journey(make_map({"early": EARLY | {"on": "mon-fri"}}))
+    assert not [each for each in journey.warnings if each.problem == IDLE_CONTRACTS]
+    assert [line.text for line in read_back(journey, None, ())["staff"] if "a week" in line.text] == [
+        "clerks, Ida: 10 hours a week",
+        "clerks, Jon: 15 hours a week; hours spread evenly in weeks without a shift",
+    ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["compiled", "simpy"])
+def test_a_further_contract_works_in_a_planned_week_like_its_shift(engine):
+    hire = {"staff.clerks.people.Kim": 20}
+    rostered = hire | {"staff.clerks.shifts.kim": {"people": ["Kim"], "on": PLANNED, "hours": "09:00-13:00"}}
+    options = {"Today": {}, "Hire": hire, "Rostered": rostered}
+    scenario = journeysim.what_if(make_map(), options, start_date=str(MONDAY), days=5, replications=2)
+    run = journeysim.run(scenario, jobs=1, steps=False, engine=engine)
+    for metric in ("wait_mean_min", "staff_cost_per_day", "utilisation"):
+        assert run["Hire"][metric] == pytest.approx(run["Rostered"][metric])
+    assert run["Hire"]["wait_mean_min"] < run["Today"]["wait_mean_min"] / 2
