@@ -16,9 +16,9 @@ from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.document import Document
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.money import NPV_MONTHS, compute_discount_factors
-from journeysim.market.settings import MONTHS_PER_YEAR, add_months
+from journeysim.market.settings import MONTHS_PER_YEAR, DateRange, add_months, count_whole_months
 from journeysim.market.timing import find_timing
-from journeysim.scenario.calendar.option_calendar import find_calendar
+from journeysim.scenario.calendar.option_calendar import OptionCalendar, find_calendar
 from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import FloatArray
@@ -29,6 +29,9 @@ _HINT = gettext_noop(
 )
 _HINT_BESIDE_COST_ONCE = gettext_noop(
     "for the period alone ({} before discounting), replace both costs with cost_once: {}"
+)
+_HINT_BESIDE_BASELINE = gettext_noop(
+    "for the period alone ({} before discounting), write cost_per_year: {} and cost_once: {}"
 )
 
 
@@ -103,24 +106,46 @@ def lint_wages(scenario: Document, option: Option, baseline: Option) -> Iterator
 def lint_costs(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
     """Warn of an annual cost beside a change for some dates, with the ``cost_once`` that covers just these.
 
-    The amount is discounted to the first month, in which it is paid, or a long period would cost more than
-    all three years.
+    The amount is discounted to the month in which it is paid, or a long period would cost more than all three
+    years.
     """
-    if not option.cost_per_year:
+    yearly = option.cost_per_year - baseline.cost_per_year
+    if not (option.cost_per_year and yearly):
         return
     calendar = find_calendar(option, baseline)
-    period = (option.market and option.market.period) or (calendar.timing.span if calendar.ends else None)
+    period = _find_dates_of_change(calendar)
     first = calendar.reported.first
     last = add_months(first, NPV_MONTHS) - timedelta(days=1)
     if period is None or (first in period and last in period):
         return
-    months = _split_into_months(max(period.first, first), min(period.last, last))
-    payments = months * option.cost_per_year / MONTHS_PER_YEAR
+    begins = max(period.first, first)
+    payments = _split_into_months(begins, min(period.last, last)) * yearly / MONTHS_PER_YEAR
     discount = compute_discount_factors(option.behaviour.money) if option.market else np.ones(NPV_MONTHS)
-    cost_once = option.cost_once + float(payments @ discount / discount[0])
-    template = _HINT_BESIDE_COST_ONCE if option.cost_once else _HINT
-    hint = lazy_format(template, round(payments.sum()), round(cost_once))
+    # A programme's cost_once is paid in the first month, however late it begins.
+    is_paid_early = not (option.market and option.market.period) and calendar.timing.delayed_start is None
+    early_months = min(count_whole_months(first, begins), NPV_MONTHS - 1) if is_paid_early else 0
+    present_value = float(payments @ discount / discount[0] * discount[early_months] / discount[0])
+    amounts = round(payments.sum()), round(option.cost_once + present_value)
+    if baseline.cost_per_year:
+        hint = lazy_format(_HINT_BESIDE_BASELINE, amounts[0], f"{baseline.cost_per_year:.12g}", amounts[1])
+    else:
+        hint = lazy_format(_HINT_BESIDE_COST_ONCE if option.cost_once else _HINT, *amounts)
     yield make_problem(scenario, ("options", option.name, "cost_per_year"), _PROBLEM, hint=hint, key=True)
+
+
+def _find_dates_of_change(calendar: OptionCalendar) -> DateRange | None:
+    """Return an option's period or, if its changes end, their dates as written, even on closed days."""
+    option, timing = calendar.option, calendar.timing
+    if option.market and option.market.period:
+        return option.market.period
+    if not timing.ends or timing.span is None or option.processes != calendar.baseline.processes:
+        return None
+    named = {day for each in timing.branches for day in each.own_dates}
+    first, last = timing.span.first, timing.span.last
+    return DateRange(
+        max((day for day in named if day <= first), default=first),
+        min((day for day in named if day >= last), default=last),
+    )
 
 
 def _split_into_months(first: date, last: date) -> FloatArray:
