@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime, time, timedelta
+from datetime import date, datetime, time, timedelta
 from html import escape
 from pathlib import Path
 from typing import Any, cast
@@ -43,6 +43,7 @@ from journeysim.report.drawing.counting.saved_steps import WITHDRAWN
 from journeysim.report.drawing.formats import ShownValue, format_heading, format_per_hundred
 from journeysim.report.drawing.slide import Band, SlideContent
 from journeysim.report.drawing.slide.flow import classify_cause
+from journeysim.running.kept_weeks import list_acting_dates
 from journeysim.scenario.scenario import Scenario, resolve_option_name
 from journeysim.utils.files import check_writable_file, write_atomically
 
@@ -173,7 +174,8 @@ def build_animation(run: Run, content: SlideContent, *, for_room: bool = False) 
     An animation ``for_room`` has fewer labels, which an audience can read from afar.
     """
     tallies, averages = content.figures.tallies, _list_averages(content)
-    sample = choose_sample(_build_records(run.scenario, content), averages)
+    records = _build_records(run.scenario, content)
+    sample = choose_sample(records, averages, _list_dates_to_show(run.scenario, content))
     if sample is None:
         problem = "no simulated period agrees with all the clear averages, so an animation would mislead"
         raise InputError.at(run.scenario.name, problem, hint="simulate more days, or use journeysim draw")
@@ -232,6 +234,12 @@ def _build_records(scenario: Scenario, content: SlideContent) -> list[Record]:
     is_during = pl.col("start").dt.date().is_between(span.first, span.last)
     during = [each.keep(each.cases.filter(is_during)) for each in records]
     return during if all(each.cases.height for each in during) else records
+
+
+def _list_dates_to_show(scenario: Scenario, content: SlideContent) -> Collection[date]:
+    """Return the dates of a simulated year on which the option acts, or none if it acts on all."""
+    option = content.figures.tallies[-1].sample.option
+    return list_acting_dates(option, scenario.baseline_option) if option.simulates_year else ()
 
 
 def _list_averages(content: SlideContent) -> dict[str, Average]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from typing import NamedTuple
@@ -69,17 +69,20 @@ class Sample:
     records: tuple[Record, ...] = ()
 
 
-def choose_sample(records: Sequence[Record], averages: Mapping[str, Average]) -> Sample | None:
+def choose_sample(
+    records: Sequence[Record], averages: Mapping[str, Average], dates: Collection[date] = ()
+) -> Sample | None:
     """Return the period that is most like the averages, among those that contradict no clear difference.
 
     The keys of ``averages`` are ``finished``, ``gave_up`` and ``bad``, with shares, and ``duration``
     and the numbers of columns, with minutes. The result is None if every period contradicts one of them.
+    If possible, the period includes one of the ``dates``.
     """
     cases = pl.concat(each.cases for each in records).sort("replication", "start", "case_id")
     customers, one_in = cases.select(CASE).unique(maintain_order=True), 1
     while True:
         thinned = [each.keep(customers.gather_every(one_in)) for each in records]
-        if (sample := _choose_period(thinned, averages)) is None:
+        if (sample := _choose_period(thinned, averages, dates)) is None:
             return None
         is_under_way = (
             pl.col("replication") == sample.replication,
@@ -93,7 +96,9 @@ def choose_sample(records: Sequence[Record], averages: Mapping[str, Average]) ->
         one_in = math.ceil(one_in * excess)
 
 
-def _choose_period(records: Sequence[Record], averages: Mapping[str, Average]) -> Sample | None:
+def _choose_period(
+    records: Sequence[Record], averages: Mapping[str, Average], dates: Collection[date]
+) -> Sample | None:
     first, last, replications, is_long = (
         pl.concat(each.cases for each in records)
         .select(
@@ -109,6 +114,7 @@ def _choose_period(records: Sequence[Record], averages: Mapping[str, Average]) -
     expected = np.array([each.values for each in averages.values()]).T[..., None, None]
     is_clear = np.array([each.is_clear for each in averages.values()])
     lengths = [math.ceil(share * min(span, _MAX_DAYS)) for share in _SHARES_OF_PERIOD] if is_long else [1]
+    dates_so_far = np.cumsum([0, *(first + timedelta(day) in dates for day in range(span))])
     # A period in which the options are level is the last resort.
     for least_agreement in (1, 0):
         for days in lengths:
@@ -117,6 +123,9 @@ def _choose_period(records: Sequence[Record], averages: Mapping[str, Average]) -
                 means = sums / counts  # by option, figure, replication and first day
             signs = np.sign(np.nan_to_num((means[-1] - means[0]) * (expected[-1] - expected[0])))
             agrees = (signs[is_clear] >= least_agreement).all(axis=0) & counts.any(axis=(0, 1))
+            with_dates = agrees & (dates_so_far[days:] > dates_so_far[:-days])
+            if with_dates.any():
+                agrees = with_dates
             if agrees.any():
                 misfit = np.where(agrees, _measure_misfit(means - expected), np.inf)
                 replication, day = np.unravel_index(misfit.argmin(), misfit.shape)

@@ -125,12 +125,23 @@ def export(
         If the file cannot be written.
     """
     check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
-    usual = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
-    name = usual if table is None else table
+    name = _choose_table(run, table)
     if path is not None:
         return _write_export(run, to, Path(path), name, option, replication, excel=excel)
     with claim_output(_name_export(run, to, name)) as file:
         return _write_export(run, to, file, name, option, replication, excel=excel)
+
+
+def exports_steps(run: Run | VariantComparison, to: str, table: str | None) -> bool:
+    """Return whether `export` writes steps or visits, as a table or as an event log."""
+    if to not in _FORMATS_BY_PARAMETER["table"]:
+        return to != "mermaid"
+    return _choose_table(run, table) in (STEPS_TABLE, "visits")
+
+
+def _choose_table(run: Run | VariantComparison, table: str | None) -> str:
+    usual = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
+    return usual if table is None else table
 
 
 def _write_export(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from contextvars import ContextVar
 from functools import wraps
 from typing import ParamSpec, TypeVar
 
@@ -13,11 +14,15 @@ from journeysim.answer.run_result import Run
 from journeysim.answer.variant_comparison import VariantComparison
 from journeysim.answer.wording.bases import explain_endings
 from journeysim.catalogue.metric_table import METRICS, suggest_metric
+from journeysim.journey.checks.day_texts import format_date_range
 from journeysim.language import Language, get_language, use_language
 from journeysim.language.illustration import describe_guesses
+from journeysim.market.settings import DateRange
+from journeysim.running.kept_weeks import find_weeks_of_steps
 
 P = ParamSpec("P")
 T = TypeVar("T")
+_DRAWN_WEEKS: ContextVar[DateRange | None] = ContextVar("drawn_weeks", default=None)
 
 
 def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
@@ -54,19 +59,26 @@ def choose_language(source: Run | pl.DataFrame, language: Language | None) -> La
 
 
 def admit_guesses(plot: Callable[P, T]) -> Callable[P, T]:
-    """Let a figure that does not call `choose_language` say whether its run rests on guesses."""
+    """Let a figure that does not call `choose_language` say whether its run rests on guesses.
+
+    It also says which weeks the run's steps cover, if they do not cover all; see `describe_drawn_weeks`.
+    """
 
     @wraps(plot)
     def plot_with_line(*args: P.args, **kwargs: P.kwargs) -> T:
-        runs = (
-            each for each in (*args, *kwargs.values()) if isinstance(each, Run) and not describe_guesses()
-        )
-        with use_language(
-            next(filter(describe_guesses, (run.scenario.spoken(get_language()) for run in runs)), None)
-        ):
+        runs = [each for each in (*args, *kwargs.values()) if isinstance(each, Run)]
+        languages = [] if describe_guesses() else [run.scenario.spoken(get_language()) for run in runs]
+        weeks = next(filter(None, map(find_weeks_of_steps, runs)), None)
+        with use_language(next(filter(describe_guesses, languages), None)), _DRAWN_WEEKS.set(weeks):
             return plot(*args, **kwargs)
 
     return plot_with_line
+
+
+def describe_drawn_weeks() -> str:
+    """Return the dates that the figure of steps being drawn covers, or nothing if it covers the whole run."""
+    weeks = _DRAWN_WEEKS.get()
+    return format_date_range(weeks.first, weeks.last) if weeks else ""
 
 
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:

@@ -36,7 +36,7 @@ from journeysim.language import _, lazy_format, translate_name
 from journeysim.language.illustration import describe_guesses
 from journeysim.report.caller_axes import AxesLike, Cell, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.fonts import list_font_families
-from journeysim.report.run_inputs import select_table
+from journeysim.report.run_inputs import describe_drawn_weeks, select_table
 from journeysim.report.style import COLOURS, OwnFigure, quiet_style, use_own_style
 from journeysim.tables.rows import to_polars
 from journeysim.utils.files import make_folder, write_atomically
@@ -170,6 +170,8 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
     If ``ax`` is given, the caller's figure is yielded instead. Panels and legends then use the given axes,
     and the layout is not changed.
     """
+    if weeks := describe_drawn_weeks():
+        title = _("{name} ({detail})").format(name=title, detail=weeks)
     small_text = mpl.rc_context(
         {
             "axes.labelsize": 9,

@@ -35,12 +35,12 @@ class _UnscoredTask(BranchTask):
         with watch_option(self.option):
             batches = simulate_batches(
                 self.journey,
-                self._all_days,
+                self.all_days,
                 RandomStreams(self.seed, replication),
                 engine=self.engine,
                 map_plan=compile_plan_with_bookings(self.baseline_journey, self.journey, self.weeks),
                 baseline=None if self.journey is self.baseline_journey else self.baseline_journey,
-                demand_factor=self._crowding,
+                demand_factor=self.crowding,
                 joins_days=True,
             )
             measured = merge_days(batch for batch in batches if batch.days[0].number >= 0)

@@ -112,7 +112,7 @@ def _describe_influence(task: AnyTask) -> str:
     if isinstance(task, MarketTask):
         return repr([bank.name for bank in task.alternatives[task.baseline].market.banks])
     groups = [(split_kind(task.kinds.get(day.date, ""))[0], task.parts.get(day.date)) for day in task.days]
-    return repr((groups, task.weeks))
+    return repr((groups, task.weeks, task.kept_weeks))
 
 
 @cache

@@ -15,15 +15,17 @@ from journeysim.branch.cases.warm_up import list_warm_up_days
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.branch.model.plan import compile_map
 from journeysim.language import _
-from journeysim.market.settings import MarketBranch
+from journeysim.market.settings import DateRange, MarketBranch, add_months
 from journeysim.market.timing import find_timing
 from journeysim.migration.runs import has_time_costs, may_be_replayed
 from journeysim.report.drawing.counting.saved_steps import convert_steps_to_ledger
 from journeysim.report.drawing.counting.time_costs import flag_slow_parts
 from journeysim.running.execution import Execution
+from journeysim.running.kept_weeks import find_pictured_weeks, find_weeks_of_steps, list_acting_dates
 from journeysim.running.outcome import get_run_header
 from journeysim.running.reuse.lookup import Reuse
 from journeysim.scenario.scenario import Option, Scenario
+from journeysim.utils.units import ONE_DAY
 
 _MAX_VISITS = 120_000
 """Number of visits above which further replications are left out, to keep drawing fast."""
@@ -31,6 +33,8 @@ _USUAL_STEPS = 4
 """A visit of more steps counts as several, because it is scored again after each of them."""
 _VISITS_PER_CASE_DAY = 1_000
 """Visits that take as long to simulate as one day of a map with multi-visit cases, which runs day by day."""
+_EARLIER_DAY_SHARE = 0.25
+"""The work of a day that only leads up to the sampled weeks, as a share of one that is recorded."""
 _MIN_REPLICATIONS = 4
 """Number of replications from which options are compared by replication, even if the run has more."""
 _MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
@@ -49,7 +53,16 @@ class CaseSample:
     batches: int  # the replications or periods by which options are paired
     replications: int
     months: int  # 0 without a market
+    weeks: DateRange | None  # the part of a simulated year that it covers; None for all days, or a market
     is_reproduced: bool = True  # false if simulating the run again gave other results than it has stored
+
+    @property
+    def dates(self) -> DateRange | None:
+        """The dates that the ledger covers, or None if they are all those of the run's tables."""
+        market = self.option.market
+        if market is None or self.months == market.months:
+            return self.weeks
+        return DateRange(market.start_date, add_months(market.start_date, self.months) - ONE_DAY)
 
 
 def find_largest_branch(scenario: Scenario) -> int:
@@ -105,30 +118,40 @@ def describe_replay(run: Run) -> list[str]:
 
 def sample_cases(run: Run, options: Sequence[Option]) -> list[CaseSample]:
     """Return the cases of some options, which are cached on the run as its own tables are."""
-    cached: dict[str, CaseSample] = vars(run).setdefault("_case_samples", {})
+    weeks = find_weeks_of_steps(run) if _uses_saved_steps(run) else find_pictured_weeks(run.scenario, options)
+    cached: dict[str, CaseSample] = vars(run).setdefault("_case_samples", {}).setdefault(weeks, {})
     if missing := [option for option in options if option.name not in cached]:
-        cached.update((each.option.name, each) for each in _collect_samples(run, missing))
+        cached.update((each.option.name, each) for each in _collect_samples(run, missing, weeks))
     return [cached[option.name] for option in options]
 
 
-def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample]:
+def _estimate_work(run: Run, weeks: DateRange | None) -> float:
+    """Return the work of sampling one replication, as a number of usual visits."""
+    baseline = run.scenario.baseline_option
+    days = sum(weeks is None or day.date in weeks for day in baseline.days)
+    daily = max(run.baseline.metrics["visits_per_day"].mean, 1.0)
+    daily *= max(compile_map(baseline.journey).steps_per_visit / _USUAL_STEPS, 1.0)
+    if baseline.market is not None or not list_warm_up_days(baseline.journey, baseline.days[0]):
+        return days * daily
+    earlier_days = sum(weeks is not None and day.date < weeks.first for day in baseline.days)
+    return (days + _EARLIER_DAY_SHARE * earlier_days) * (daily + _VISITS_PER_CASE_DAY)
+
+
+def _collect_samples(run: Run, options: Sequence[Option], weeks: DateRange | None) -> Iterator[CaseSample]:
     scenario, baseline = run.scenario, run.scenario.baseline_option
-    visits = len(baseline.days) * max(run.baseline.metrics["visits_per_day"].mean, 1.0)
-    visits *= max(compile_map(baseline.journey).steps_per_visit / _USUAL_STEPS, 1.0)
+    visits = _estimate_work(run, weeks)
     months = 0 if baseline.market is None else baseline.market.months
-    if list_warm_up_days(baseline.journey, baseline.days[0]) and not months:
-        visits += len(baseline.days) * _VISITS_PER_CASE_DAY
     count = min(scenario.replications, max(1, int(_MAX_VISITS / visits)))
     ledgers, is_reproduced = list[pl.DataFrame](), False
     if not _uses_saved_steps(run) or _may_be_reproduced(run):
         sampled_months = _count_sampled_months(scenario, months, visits) if months else 0
         replications = [_find_typical_replication(run)] if months else range(count)
-        excerpt = Excerpt(tuple(each.name for each in options), sampled_months)
+        excerpt = Excerpt(tuple(each.name for each in options), sampled_months, weeks)
         ledgers, is_reproduced = _replay_ledgers(run, excerpt, replications)
     if _uses_saved_steps(run) and not is_reproduced:
         if not has_time_costs(get_run_header(run).results):
             options = [_drop_time_costs(option) for option in options]
-        ledgers, is_reproduced = _convert_saved_steps(run, options, count), True
+        ledgers, is_reproduced = _convert_saved_steps(run, options, count, weeks), True
     elif months:
         count, months = 1, sampled_months
     batch, batches = pl.col("replication"), count
@@ -136,6 +159,8 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
         # The day on which a case begins is the same in all options.
         days = len(baseline.days) * (months / baseline.market.months if baseline.market else 1)
         span = baseline.days[max(int(days) - 1, 0)].number - baseline.days[0].number + 1
+        if weeks is not None:
+            span = (weeks.last - weeks.first).days + 1
         batches = min(_BATCHES, span)
         batch = (pl.col("day") * batches // span).clip(0, batches - 1)
         if _has_period(scenario):
@@ -143,7 +168,8 @@ def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample
     for option, ledger in zip(options, ledgers, strict=True):
         largest = select_largest_branch(scenario, option)
         flagged = flag_slow_parts(ledger, largest.journey, largest.behaviour)
-        yield CaseSample(largest, flagged.with_columns(batch=batch), batches, count, months, is_reproduced)
+        batched = flagged.with_columns(batch=batch)
+        yield CaseSample(largest, batched, batches, count, months, weeks, is_reproduced)
 
 
 def _drop_time_costs(option: Option) -> Option:
@@ -152,9 +178,12 @@ def _drop_time_costs(option: Option) -> Option:
     return replace(option, behaviour=option.behaviour.model_copy(update={"effort": effort}))
 
 
-def _convert_saved_steps(run: Run, options: Sequence[Option], replications: int) -> list[pl.DataFrame]:
-    """Return each option's ledger of the first replications."""
-    steps = run.steps.filter(pl.col("replication") < replications)
+def _convert_saved_steps(
+    run: Run, options: Sequence[Option], replications: int, weeks: DateRange | None
+) -> list[pl.DataFrame]:
+    """Return each option's ledger of the first replications, in which days count from that of the steps."""
+    skipped_days = (weeks.first - run.scenario.baseline_option.first_date).days if weeks else 0
+    steps = run.steps.filter(pl.col("replication") < replications).with_columns(pl.col("day") - skipped_days)
     rates_whole_cases = "good_cases_fraction" in run.baseline.metrics
     return [
         convert_steps_to_ledger(
@@ -167,6 +196,8 @@ def _convert_saved_steps(run: Run, options: Sequence[Option], replications: int)
 def _has_period(scenario: Scenario) -> bool:
     """Return whether the drawn branch has a period, or a change that begins, ends or fades."""
     for option in scenario.options:
+        if option.simulates_year and list_acting_dates(option, scenario.baseline_option):
+            return True
         if option.market is not None:
             timing = find_timing(option, scenario.baseline_option).branches[find_largest_branch(scenario)]
             if option.market.period or timing.begins_late or not timing.is_steady:
@@ -222,4 +253,4 @@ def _replay_ledgers(
         if branch is not None and "branch" in ledger.columns:
             ledger = ledger.filter(branch=branch.name).drop("branch")
         ledgers.append(ledger)
-    return ledgers, all(records.belongs_to(run, ()) for records in received)
+    return ledgers, excerpt.weeks is not None or all(records.belongs_to(run, ()) for records in received)
