@@ -17,7 +17,7 @@ IN_MONTHS, IN_YEARS, IN_NPV = "amount_in_months", "amount_in_years", "amount_3_y
 
 def list_amounts(monthly: Mapping[str, FloatArray], market: Market) -> list[Metric]:
     """Return the totals over the reported months, the whole years that contain them, and the NPV's months."""
-    lengths = {IN_MONTHS: market.shown_months, IN_YEARS: market.months_of_whole_years, IN_NPV: NPV_MONTHS}
+    lengths = {IN_MONTHS: market.reported_months, IN_YEARS: market.months_of_whole_years, IN_NPV: NPV_MONTHS}
     return [
         Metric(MONEY, kind, metric, float(amounts[:months].sum()))
         for kind, amounts in monthly.items()
