@@ -8,7 +8,7 @@ from functools import cached_property
 
 from journeysim.market.money import NPV_MONTHS
 from journeysim.market.settings import DateRange, MarketBranch, Timeline, add_months
-from journeysim.market.timing import OptionTiming, find_branch_timing, find_timing, list_dates
+from journeysim.market.timing import OptionTiming, find_branch_timing, find_timing, list_dates, list_own_dates
 from journeysim.scenario.calendar.named_days import list_dated_terms
 from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
@@ -100,21 +100,25 @@ class OptionCalendar:
 
     @cached_property
     def is_unreached(self) -> bool:
-        """Whether the option names dates that the tables do not cover, and none that they do."""
-        if self.baseline.market is None:
-            return bool(self.missed_days)
+        """Whether the option acts on days that the tables do not cover, and on none that they do."""
         span = self.timing.map_span
+        if self.baseline.market is None:
+            dates = collect_open_dates(self.option) | collect_open_dates(self.baseline)
+            acts = span is None or any(map(self.timing.branches[0].acts_on, sorted(dates)))
+            return bool(self.missed_days) or not acts
         return span is not None and span.first > self.reported.last and not self.maps_end
 
     @cached_property
     def missed_days(self) -> list[date]:
-        """The days that the option names, if a run without a market has none of them."""
+        """The days that the option names, if a run without a market has none. Later ones come first."""
         if self.baseline.market is not None or not self.own_terms:
             return []
         if any(self._is_named(day.date) for day in (*self.baseline.days, *self.option.days)):
             return []
+        start, written = self.reported.first, list_own_dates(self.option.journey, self.baseline.journey)
         last = max([self._last_considered, *self.timing.branches[0].own_dates])
-        return list(filter(self._is_named, list_dates(self.reported.first, last + ONE_DAY)))
+        earlier = sorted(day for day in written if day < start)
+        return list(filter(self._is_named, [*list_dates(start, last + ONE_DAY), *earlier]))
 
     @property
     def _last_of_npv(self) -> date:

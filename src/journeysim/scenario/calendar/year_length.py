@@ -7,7 +7,7 @@ from datetime import date, timedelta
 
 from journeysim.branch.model.day_plan import OpenDay, is_open, list_open_days
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.calendar.named_days import list_dated_terms
+from journeysim.scenario.calendar.named_days import count_completed_years, list_dated_terms
 from journeysim.scenario.scenario import Option
 from journeysim.utils.identity_key import cache_by_identity
 
@@ -25,7 +25,12 @@ def count_whole_years(baseline: Option) -> int:
         return 0 if months else years
     length = baseline.days[-1].number + 1
     years = round(length / DAYS_PER_YEAR)
-    return years if abs(length - years * DAYS_PER_YEAR) <= _SPARE_DAYS else 0
+    if abs(length - years * DAYS_PER_YEAR) <= _SPARE_DAYS:
+        return years
+    if baseline.year is None:
+        return 0
+    last = baseline.days[-1].date  # after which the branch may be closed for the rest of the year
+    return count_completed_years(baseline.journey, baseline.first_date, last, baseline.year.closed)
 
 
 def count_simulated_years(baseline: Option) -> float:
