@@ -63,13 +63,13 @@ class OptionForecast:
     # today, share: the service level without and with the option
     today: float
     share: float
-    # extra cost at the wages and prices entered: per year with a market, otherwise per ``span``
-    cost: float = 0.0
-    span: str = "day"  # ``day`` or ``week``
+    cost: float = 0.0  # the extra running cost per ``span``, at the wages and prices entered
+    span: str = "day"  # ``day``, ``week`` or, with a market, ``year``
     currency: str = ""
     # with a market, the extra income from customers over 3 years, in each replication
     earned: Sequence[float] = ()
     spent: float = 0.0  # with a market, the extra cost over the same 3 years
+    one_off_cost: float = 0.0  # which includes the costs of changes that end
 
     @property
     def change(self) -> float:
@@ -130,14 +130,12 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
         if today is None or option.name not in shares:
             continue
         cost = card.compute_extra_cost(option)
+        one_off_cost = card.compute_one_off_cost(option)
         earned = list[float]()
         spent = 0.0
         if card.uses_npv:
-            spent = (
-                cost
-                / MONTHS_PER_YEAR
-                * float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
-            )
+            months = float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
+            spent = cost / MONTHS_PER_YEAR * months + one_off_cost
             earned = (card.get_gain_distribution(option, NPV).gains + spent).tolist()
         yield OptionForecast(
             option.name,
@@ -148,6 +146,7 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
             card.currency,
             earned,
             spent,
+            one_off_cost,
         )
 
 

@@ -28,7 +28,7 @@ from journeysim.review.overview import (
     find_unexplained_gaps,
     format_headline,
 )
-from journeysim.review.realised_effects import ImplementedChange, RealisedEffect
+from journeysim.review.realised_effects import ImplementedChange, OptionForecast, RealisedEffect
 from journeysim.search.texts.branches import describe_limitations, describe_trust_levels
 from journeysim.utils.quantities import (
     append_unit,
@@ -183,18 +183,28 @@ def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffec
             "scenario assumed; the forecast was {promised}."
         ).format(middle=append_unit(middle, format_currency(currency)), low=low, high=high, promised=promised)
         return
-    cost = sum(forecast.cost for forecast in forecasts)
-    if not cost or forecasts[0].earned:
+    if forecasts[0].earned:
         return
-    period_cost = _("{sum} a week") if forecasts[0].span == "week" else _("{sum} a day")
-    period_cost = period_cost.format(sum=format_money(cost, currency))
-    if outcome.customers_per_day and cost > 0:
-        low, middle, high = (format_signed(outcome.customers_per_day * change) for change in changes)
-        yield _("That is {n} customers a day ({low} to {high}) for {sum_a_day}.").format(
-            n=middle, low=low, high=high, sum_a_day=period_cost
-        )
-    else:
-        yield (_("It costs {sum}.") if cost > 0 else _("It saves {sum}.")).format(sum=period_cost)
+    for number, (cost, text) in enumerate(_list_costs(forecasts)):
+        if outcome.customers_per_day and cost > 0 and not number:
+            low, middle, high = (format_signed(outcome.customers_per_day * change) for change in changes)
+            yield _("That is {n} customers a day ({low} to {high}) for {sum_a_day}.").format(
+                n=middle, low=low, high=high, sum_a_day=text
+            )
+        else:
+            yield (_("It costs {sum}.") if cost > 0 else _("It saves {sum}.")).format(sum=text)
+
+
+def _list_costs(forecasts: Sequence[OptionForecast]) -> list[tuple[float, str]]:
+    """Return the running and one-off costs other than 0, each with a text that says what time it covers."""
+    templates = {"day": _("{sum} a day"), "week": _("{sum} a week"), "year": _("{sum} a year")}
+    costs = [
+        (sum(each.cost for each in forecasts if each.span == span), template)
+        for span, template in templates.items()
+    ]
+    costs.append((sum(each.one_off_cost for each in forecasts), _("{sum} once")))
+    currency = forecasts[0].currency
+    return [(cost, template.format(sum=format_money(cost, currency))) for cost, template in costs if cost]
 
 
 def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) -> EffectSummary:

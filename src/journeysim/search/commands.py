@@ -30,7 +30,7 @@ from journeysim.search.budget import Spending, spend
 from journeysim.search.golden_point import DEFAULT_FRESH, DEFAULT_SCREENING, Golden, golden
 from journeysim.search.kim_nelson import SelectionRule
 from journeysim.search.ranking import usual_metric
-from journeysim.search.selection import Selected, select, usual_lead
+from journeysim.search.selection import Selected, choose_replications, select, usual_lead
 
 
 @hint_at_changes
@@ -42,8 +42,8 @@ def best(
     minimise: bool | None = None,
     min_difference: float | None = None,
     alpha: float = SelectionRule.alpha,
-    min_replications: int = SelectionRule.first,
-    max_replications: int = SelectionRule.at_most,
+    min_replications: int | None = None,
+    max_replications: int | None = None,
     rules: OwnRules | None = None,
     set: Changes = (),
     seed: int | None = None,
@@ -63,7 +63,8 @@ def best(
     minimise : whether the lowest value is best. By default it is wherever less is better, as for waits.
     min_difference : the smallest difference worth detecting, in the metric's units; see `usual_lead`.
     alpha : the highest risk of a wrong selection.
-    min_replications, max_replications : per option, before any is dropped and at most.
+    min_replications, max_replications : per option, before any is dropped and at most. The defaults are 20
+        and 500, or 5 and 50 if each replication is a year.
     rules, set, seed, jobs, out : as in `journeysim.run`.
     execution : further settings, such as a cluster.
     language : the language of the result's texts. The default is that of the map.
@@ -76,8 +77,7 @@ def best(
     rule = rule or SelectionRule(
         usual_lead(loaded, metric) if min_difference is None else min_difference,
         alpha,
-        min_replications,
-        max_replications,
+        *choose_replications(loaded, min_replications, max_replications),
         metric in METRICS and METRICS[metric].direction < 0 if minimise is None else minimise,
     )
     asked = None if follows_run else metric
@@ -106,7 +106,7 @@ def optimise(
     scenario : a loaded scenario or a file. Without a budget, it needs a market.
     budget : the annual sum within which to find the best combination of changes.
     costs : annual costs in place of the assumed ones, such as ``{"conditions": 3000, "service": "10%"}``.
-    replications : per candidate. The default is 4, or 10 for a budget without a market.
+    replications : per candidate. The default is 4 with a market, 3 if each is a year, and otherwise 10.
     confirm_replications : new ones that confirm the answer. The default is 10, or with a budget the
         scenario's.
     set, seed, jobs, out, execution, language : as in `best`.

@@ -16,7 +16,7 @@ from journeysim.tables.cell_dates import Span
 def write_extra_help(option: Option, group: str, on: str, hours: Span, name: str = "") -> dict[str, Any]:
     """Return the path and value of one more shift or, where contracts make the roster, one more contract.
 
-    A first shift would replace that roster, and leave the others paid but idle.
+    Those who follow their contracts would fill a shift without names, and otherwise be paid but idle.
     """
     journey, staff = option.journey, option.journey.staff[group]
     taken = {
@@ -24,7 +24,7 @@ def write_extra_help(option: Option, group: str, on: str, hours: Span, name: str
         *(person for each in journey.staff.values() for person in each.people or ()),
     }
     name = name or next(each for number in count(1) if (each := f"extra {number}") not in taken)
-    if not any(staff.follows_contracts(journey.calendar, day.date) for day in option.days):
+    if not any(staff.list_on_contract(journey.calendar, day.date) for day in option.days):
         return {
             join_path("staff", group, "shifts", name): {"people": 1, "on": on, "hours": format_span(hours)}
         }

@@ -21,6 +21,7 @@ from journeysim.journey.schema.patches import join_path
 from journeysim.language import _, join_sentences
 from journeysim.roster.targets import find_file_groups, find_serving_groups
 from journeysim.running.execution import Execution
+from journeysim.scenario.file_format import DEFAULT_YEAR_REPLICATIONS
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.scenario.unasked_changes import keep_bookings
 from journeysim.search.extra_help import write_extra_help
@@ -34,10 +35,10 @@ _EXTRA_SHIFT_MIN = 120
 """The length of the suggested extra shift, in minutes."""
 _MIN_LATE_CUSTOMERS = 1.0
 """The number of customers a day who must wait too long before extra staff is suggested."""
-_MAX_SIMULATED_DAYS = 1_000
+_MAX_SIMULATED_DAYS = DEFAULT_YEAR_REPLICATIONS * 366
 """The maximum simulated days of a run that gets suggestions, which triple the run time.
 
-A user who asks for a longer run probably has a specific question already.
+A user who asks for more than the default years probably has a specific question already.
 """
 
 

@@ -8,7 +8,11 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.language import gettext_noop, lazy_format
+from journeysim.scenario.file_format import MAX_ADDED_REPLICATIONS
 from journeysim.utils.units import FloatArray
+
+MIN_FIRST_STAGE = 20
+"""The fewest initial replications, unless each is a year."""
 
 
 @dataclass(frozen=True)
@@ -21,21 +25,21 @@ class SelectionRule:
         0.
     alpha : the maximum probability of an incorrect selection, above 0 and below 1 - 1 / options.
     first : the first-stage replications per option (n0), from which the variances are estimated. At least 20
-        are needed for a reliable estimate.
+        are needed for a reliable estimate, or 5 if each is a year.
     at_most : the replications per option after which the selection stops without its guarantee, >= ``first``.
     smallest : whether the smallest mean is best.
     """
 
     lead: float
     alpha: float = 0.05
-    first: int = 20
-    at_most: int = 500
+    first: int = MIN_FIRST_STAGE
+    at_most: int = MAX_ADDED_REPLICATIONS
     smallest: bool = False
 
-    def faults(self, options: int) -> list[str]:
+    def faults(self, options: int, min_first: int = MIN_FIRST_STAGE) -> list[str]:
         """Return an error message for each invalid setting of the procedure that selects the best option.
 
-        ``options`` is the number of what-if options.
+        ``options`` is the number of what-if options, and ``min_first`` the fewest initial replications.
         """
         max_alpha = 1 - 1 / max(options, 1)
         shown_alpha = np.floor(round(1000 * max_alpha, 6)) / 1000
@@ -48,8 +52,8 @@ class SelectionRule:
             (not 0 < self.lead < np.inf, lazy_format("a lead above 0 is required, found {:g}", self.lead)),
             (options >= 2 and not 0 < self.alpha < max_alpha, lazy_format(alpha, shown_alpha, self.alpha)),
             (
-                self.first < 20,
-                lazy_format("at least 20 initial replications are required, found {}", self.first),
+                self.first < min_first,
+                lazy_format("at least {} initial replications are required, found {}", min_first, self.first),
             ),
             (self.at_most < self.first, lazy_format(ceiling, self.first, self.at_most)),
         )

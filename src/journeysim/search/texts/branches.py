@@ -19,6 +19,7 @@ from journeysim.language import (
     translate_lazy,
 )
 from journeysim.search.best_branches import BestBranch, list_best_branches
+from journeysim.search.costs import explain_budget_use
 from journeysim.statistics import Estimate
 from journeysim.utils.quantities import (
     format_axis_number,
@@ -120,8 +121,8 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     if not allocation.bought:
         return _format_page(ranking, changed, [_describe_unspent_budget(allocation, ranking.currency)], None)
     answer = _(
-        "Spend {sum} a year in {branches}: {n} more customers a day ({low} to {high}) are served within "
-        "{target}."
+        "Spend {sum} of the yearly budget in {branches}: {n} more customers a day ({low} to {high}) are "
+        "served within {target}."
     ).format(
         sum=format_money(allocation.cost, ranking.currency),
         branches=translate_lazy(join_names([offer.branch for offer in allocation.bought])),
@@ -136,20 +137,21 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
         sentences.append(as_good.format(branches=translate_lazy(join_names(allocation.as_good))))
     head = [
         _("In order of priority"),
-        _("annual\ncost") + (f"\n{money}" if money else ""),
+        _("budget\nused") + (f"\n{money}" if money else ""),
         _("more customers a day\nserved within target"),
     ]
     rows = [
         [_format_offer(offer), amount(offer.cost), _format_gain(offer.gain)] for offer in allocation.bought
     ]
-    return _format_page(ranking, changed, sentences, DataTable("", head, rows))
+    return _format_page(ranking, changed, sentences, DataTable("", head, rows), [explain_budget_use()])
 
 
 def _describe_unspent_budget(allocation: Spread, currency: str) -> str:
     if allocation.cheapest is None:
         return _("Do not spend the budget: none of the changes tested clearly helps in any branch.")
     return _(
-        "Every change that helps costs more than {budget} a year. The cheapest is {change}, at {cost} a year."
+        "No helpful change fits a budget of {budget} a year. The cheapest is {change}, which needs a yearly "
+        "budget of {cost}."
     ).format(
         budget=format_money(allocation.budget, currency),
         change=_format_offer(allocation.cheapest),
@@ -163,13 +165,18 @@ def _format_offer(offer: Offer) -> str:
 
 
 def _format_page(
-    ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: DataTable | None
+    ranking: BranchRanking,
+    changed: Sequence[str],
+    answer: Sequence[str],
+    table: DataTable | None,
+    notes: Sequence[str] = (),
 ) -> str:
     """Lay out a recommendation that covers several branches, with its table and caveats."""
     trust = list(
         describe_trust_levels({branch.branch: branch.validation_status for branch in ranking.branches})
     )
     trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
+    trust += notes
     omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]
     label = _("Recommendation")
     parts = {_("Based on"): trust, _("What changed"): changed, _("Left out"): omitted}
