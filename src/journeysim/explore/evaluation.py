@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from math import nan
 
 from journeysim.branch.metrics import Metric
 from journeysim.explore.alternatives import Alternatives
@@ -17,10 +18,12 @@ from journeysim.explore.estimates import (
 from journeysim.explore.pool import WarmPool
 from journeysim.explore.preview import Preview, summarise_replications
 from journeysim.explore.replications import Measurement
-from journeysim.explore.results import OptionFigures, Snapshot
+from journeysim.explore.results import EffectRange, OptionFigures, Snapshot
 from journeysim.explore.verdict import Awaited, judge_what_if
 from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.tasks import BranchTask, build_branch_tasks
+from journeysim.scenario.calendar.option_calendar import find_calendar
+from journeysim.scenario.calendar.period import find_money_period
 from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.scenario import Scenario
 
@@ -79,7 +82,7 @@ class Evaluation:
         """Simulate a what-if option in a customer market, and yield interim and final results.
 
         The first results report the progress of the warm-up. The others follow as replications finish. With
-        ``may_defer_npv``, the year comes before an NPV that needs a longer simulation.
+        ``may_defer_npv``, the year comes before the NPV, which needs a longer simulation.
         """
         for done in pool.follow_warm_up(self.checkpoint):
             yield replace(self.first, warm_up=done / pool.steps)
@@ -92,6 +95,7 @@ class Evaluation:
         today = OptionFigures(build_branch_figures(metrics, self.today, self.sketch), figures)
         warm = replace(self.first, warm_up=1.0, today=today)
         if len(self.sketch.options) == 1:
+            no_effect = replace(no_effect, npv=EffectRange(0.0, 0.0, 0.0))
             yield replace(
                 warm, final=True, replications_done=warm.replications, what_if=today, effect=no_effect
             )
@@ -114,9 +118,10 @@ class Evaluation:
             for measurement in measure(may_defer_npv=False):
                 finished.append(measurement)
                 if len(finished) < year.replications:
-                    yield replace(year, npv_replications_done=len(finished))
+                    yield _add_preliminary_npv(year, finished, estimator)
             year = replace(self._summarise(year, finished, estimator), npv_replications_done=None)
-        yield from self._conclude(year, [_list_rows(estimator.today), _list_rows(finished)], replicate)
+        baselines = [each.today for each in finished if each.today is not None]
+        yield from self._conclude(year, [_list_rows(baselines), _list_rows(finished)], replicate)
 
     def _replicate_market(self, pool: WarmPool, scenario: Scenario) -> _Replications:
         return _list_rows(pool.measure(scenario, self.checkpoint, may_defer_npv=False))
@@ -149,7 +154,7 @@ class Evaluation:
             snapshot,
             replications_done=len(finished),
             what_if=OptionFigures(branch, figures),
-            effect=replace(effect, annual_cost=effect.annual_cost + scenario.options[-1].cost_per_year),
+            effect=replace(effect, annual_cost=_compute_annual_cost(scenario, effect.annual_cost)),
         )
 
     def _conclude(
@@ -172,8 +177,26 @@ class Evaluation:
         return replace(snapshot, judgement=judge_what_if(self.load_scenario(), by_option, contest, awaited))
 
 
+def _add_preliminary_npv(
+    year: Snapshot, finished: Sequence[Measurement], estimator: MarketEstimator
+) -> Snapshot:
+    """Add the number of the NPV's finished simulations to a year, and an estimate if they are enough."""
+    snapshot = replace(year, npv_replications_done=len(finished))
+    if year.effect is None or len(finished) < _MIN_REPLICATIONS:
+        return snapshot
+    return replace(snapshot, effect=replace(year.effect, npv=estimator.estimate_npv(_sort(finished))))
+
+
 def _list_rows(measurements: Iterable[Measurement]) -> _Replications:
     return [each.rows for each in _sort(measurements)]
+
+
+def _compute_annual_cost(scenario: Scenario, extra_wages: float) -> float:
+    """Return the part of a what-if's cost that recurs, or NaN if its years differ."""
+    option, today = scenario.options[-1], scenario.baseline_option
+    if not find_money_period(option, today).is_yearly:
+        return nan
+    return option.cost_per_year + (0.0 if find_calendar(option, today).maps_end else extra_wages)
 
 
 def _sort(measurements: Iterable[Measurement]) -> list[Measurement]:

@@ -234,7 +234,7 @@ class Explorer:
         """Simulate a what-if option, and yield increasingly accurate results until they are final.
 
         The first result has only the figures for the branch. Further results report the progress of the
-        warm-up, and then the estimate after each replication. An NPV that cannot be extrapolated comes last.
+        warm-up, and then the estimate after each replication. The NPV, which needs 36 months, comes last.
         The first verdict also waits for the scenario's own options, each of which is simulated only once.
 
         A call cancels the previous what-if, whose iterator then ends without a final result.

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
-from dataclasses import dataclass
+from collections.abc import Generator, Iterator, Mapping, Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass, replace
 from functools import partial
 from queue import SimpleQueue
 from typing import TypeVar
@@ -68,6 +68,7 @@ class WarmPool:
         self._workers = _start_workers(jobs, market.people)
         self._closed = threading.Event()
         self._steps_done = 0
+        self._today: dict[int, Measurement] = {}  # with the NPV, by replication
         self.warm_up: WarmUp | None = None
         self.error: Exception | None = None
         task = build_market_task(reference)
@@ -89,7 +90,10 @@ class WarmPool:
     def measure(
         self, scenario: Scenario, checkpoint: Checkpoint, *, may_defer_npv: bool
     ) -> Iterator[Measurement]:
-        """Simulate a what-if option in every replication, and yield the results as they arrive."""
+        """Simulate a what-if option in every replication, and yield the results as they arrive.
+
+        Those that have an NPV come with `Measurement.today`.
+        """
         assert self.warm_up is not None
         task, town = build_market_task(scenario), self.warm_up.town
         neighbours = range(town.first_person, town.first_person + town.people)
@@ -100,10 +104,15 @@ class WarmPool:
                 replication=number,
                 neighbours=neighbours if number == town.replication else None,
                 may_defer_npv=may_defer_npv,
+                with_today=number not in self._today,
             )
             for number in self.warm_up.order
         }
-        yield from self._run_jobs(jobs, checkpoint)
+        with closing(self._run_jobs(jobs, checkpoint)) as results:
+            for result in results:
+                if result.today is not None:
+                    self._today[result.replication] = result.today
+                yield replace(result, today=self._today.get(result.replication))
 
     def close(self) -> None:
         """Stop all simulations, end the worker processes and free their cached state."""
@@ -130,7 +139,7 @@ class WarmPool:
         except Exception as error:  # noqa: BLE001 -- re-raised by `follow_warm_up`
             self.error = error
 
-    def _run_jobs(self, jobs: Mapping[int, Job[T]], checkpoint: Checkpoint) -> Iterator[T]:
+    def _run_jobs(self, jobs: Mapping[int, Job[T]], checkpoint: Checkpoint) -> Generator[T]:
         """Run jobs on their assigned workers, and yield the results as they arrive.
 
         ``jobs`` is keyed by replication. Closing the iterator cancels the remaining jobs.

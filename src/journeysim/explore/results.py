@@ -180,8 +180,9 @@ class MarketEffect:
     word_of_mouth : the part of ``customers`` that is caused by word of mouth.
     word_of_mouth_share : ``word_of_mouth`` as a share of ``customers``; None if the change is less than one
         customer or the share is not between 0 and 1.
-    npv : the 3-year net present value of the what-if; NaN while it is pending (see `Snapshot`).
-    annual_cost : change in the annual staff cost, plus the option's ``cost_per_year``.
+    npv : the 3-year net present value of the what-if; NaN until two simulations have covered 36 months.
+    annual_cost : change in the annual staff cost, plus the option's ``cost_per_year``. It leaves out the
+        wages of a change that ends, and is NaN if the years differ, as after a late start.
     retained_low, retained_high : the likely range of the what-if's `MarketFigures.retained`, given today's.
     """
 
@@ -210,7 +211,8 @@ class Judgement:
     figures : the answer's texts for today and the what-if, by language and then by metric or, for the mean
         wait at a touchpoint, by ``queue/NAME``. Unless the what-if is recommended, ``headline_with_price``
         adds its NPV or cost to an ``{effect}``. Otherwise ``headline_with_gain`` adds it to a bad one.
-        ``npv_mark`` says whether the NPV is ``better``, ``worse`` or ``uncertain``.
+        ``npv_mark`` says whether the NPV is ``better``, ``worse`` or ``uncertain``, and ``costs`` lists
+        the extra costs, each with the time that it covers.
     better_option : the scenario's option that is recommended over both today and the what-if, if any. The
         ``words`` then name it, whereas the ``verdict`` still compares only those two.
     """
@@ -244,7 +246,7 @@ class Snapshot:
     moves : a phrase for each slider that differs from today, by language.
     option : the scenario's own option from which the what-if starts, if any.
     npv_replications_done : the number of finished simulations of 36 months while the NPV is pending, and
-        otherwise None. They follow the year if the NPV cannot be extrapolated.
+        otherwise None. They follow those of the year.
     """
 
     values: dict[str, int]

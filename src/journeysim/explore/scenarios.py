@@ -281,6 +281,8 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
 
     def load(market: Mapping[str, Any] | None) -> Baseline:
         written = data
+        if market is None and original.baseline_option.simulates_year:  # which another option may need
+            written = data | {key: original.settings[key] for key in ("start_date", "days")}
         if market is not None:
             written = {key: value for key, value in data.items() if key != "days"} | {"market": market}
         content = {**written, "options": {DEFAULT_OPTION_NAME: {}}}
