@@ -36,7 +36,7 @@ from journeysim.teach.playback import PlaybackCase, PlaybackDay, choose_followed
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.summary_screen import build_summary_data
 from journeysim.teach.year_projection import YearProjection, project_years
-from journeysim.teach.year_screen import build_year_data
+from journeysim.teach.year_screen import build_year_data, describe_months
 
 _DEFAULT_CUSTOMER_NAME = gettext_noop("Mei")
 _NO_RESULTS = LessonResults(PairedMetrics({}, {}), PairedMetrics({}, {}), {})
@@ -140,7 +140,9 @@ class LessonPage:
             return shown
         shown["map"] = build_map_data(lesson.today.journey, lesson.today.days[0].date, file.names)
         if file.page == GAME_PAGE:
-            return {**shown, "game": self._build_game_data(lesson)}
+            market = lesson.year and lesson.year.baseline_option.market
+            period = describe_months(market.months) if market else ""  # over which customers are lost
+            return {**shown, "game": self._build_game_data(lesson), "period": period}
         assert file.show is not None
         assert watched is not None
         pile, whole = file.show.pile, [results.by_seed[seed][0] for seed in SEEDS]

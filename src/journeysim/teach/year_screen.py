@@ -55,14 +55,19 @@ def build_year_data(lesson: Lesson, year: YearProjection) -> dict[str, Any]:
     }
 
 
+def describe_months(months: int) -> str:
+    """Return the words that open a sentence about the simulated months, such as "A year like this"."""
+    if months == MONTHS_PER_YEAR:
+        return _("A year like this")
+    return translate_plural("{n} month like this", "{n} months like this", months).format(n=months)
+
+
 def _write_default_texts(months: int, gain: float | None) -> tuple[str, str, str]:
     """Return the default texts for a quiz on how a change to a branch affects customer numbers.
 
     The texts are a question, its answer, and the answer to use if the difference is not significant.
     """
-    period = translate_plural("{n} month like this", "{n} months like this", months).format(n=months)
-    if months == MONTHS_PER_YEAR:
-        period = _("A year like this")
+    period = describe_months(months)
     unclear = _("{period}: no clear difference.")
     if gain is None:
         ask, answer = _("{period}: does the number of customers change?"), unclear

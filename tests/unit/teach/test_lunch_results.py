@@ -18,6 +18,7 @@ from journeysim import run
 from journeysim.teach import LessonPage, load_lesson, load_lessons, lunch
 from journeysim.teach.lunch import LunchGame
 from journeysim.teach.lunch_days import select_rounds
+from journeysim.teach.npv_need import omit_npv
 
 pytestmark = pytest.mark.slow
 
@@ -69,17 +70,25 @@ def test_year_consists_of_days_like_the_day_played_and_equals_a_run(tmp_path: Pa
     assert year_rates == [rates] * 5 + [()] * 2
     # The even plan is the best on typical days, but not on the days that the room has seen.
     game.simulate_years(["1111"], jobs=1)
-    gain = run(scenario, jobs=1, steps=False).options[1].versus_baseline["customers_end"].difference
+    gain = run(omit_npv(scenario), jobs=1, steps=False).options[1].versus_baseline["customers_end"].difference
     assert game.lost["1111"] == round(-gain.difference, 1) > 0
+
+
+def test_game_names_the_months_over_which_customers_are_lost(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(LunchGame, "build_game_data", lambda *_: {})
+    text = f"lesson: Lunch\npage: lunch\njourney: {MAP.as_posix()}\nmarket: {{customers: 9000, months: 3}}\n"
+    (tmp_path / "game.yaml").write_text(text, encoding="utf-8")
+    (shown,) = LessonPage([load_lesson(tmp_path / "game.yaml")]).build_document().lessons
+    assert shown["period"] == "3 months like this"
 
 
 @pytest.mark.parametrize(
     ("first", "second", "headline"),
     [
-        ("1234", "1344", "A year of such days: the second plan keeps 76 more customers"),
-        ("1234", "2222", "A year of such days: the first plan keeps 434 more customers"),
-        ("1234", "4321", "A year of such days: the best plan keeps 96 more customers"),
-        ("3344", "4433", "A year of such days: no plan keeps more customers"),
+        ("1234", "1344", "A year like this: the second plan keeps 76 more customers"),
+        ("1234", "2222", "A year like this: the first plan keeps 434 more customers"),
+        ("1234", "4321", "A year like this: the best plan keeps 96 more customers"),
+        ("3344", "4433", "A year like this: no plan keeps more customers"),
     ],
 )
 def test_year_compares_the_two_plans(shipped: str, opened: Open, first, second, headline) -> None:
@@ -91,7 +100,7 @@ def test_year_says_so_if_the_day_favoured_the_other_plan(shipped: str, opened: O
     assert count_lost(page, "1234") < count_lost(page, "2222")
     page.evaluate("journeysim.lessons()[0].game.lost['0400'] = 50")
     headline = play_two_plans(page, "2222", "1234")
-    assert headline == "One day can mislead. Over a year, the first plan keeps 46 more customers"
+    assert headline == "One day can mislead. A year like this: the first plan keeps 46 more customers"
 
 
 def test_no_plan_beats_the_best_plan_of_the_year_on_the_days_played(lunch_game: LunchGame) -> None:

@@ -20,6 +20,7 @@ from journeysim import load_scenario, run, what_if
 from journeysim.running import tasks
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.teach import Lesson, LessonPage, add_translations, load_lesson, load_lessons, year_projection
+from journeysim.teach.npv_need import omit_npv
 from journeysim.teach.year_projection import project_years
 from journeysim.teach.year_screen import build_year_data, find_nearest_guess, generate_guesses
 
@@ -69,7 +70,7 @@ def test_lessons_share_one_run_and_have_the_numbers_of_separate_runs(runs: list[
     assert runs == [3]
     for lesson, year, tellers in zip(lessons, years, (2, 1), strict=True):
         options = {"Today": {}, "Fewer": {"staff.tellers.count": tellers}}
-        result = run(what_if(lesson.today.journey, options, market=MARKET), jobs=1, steps=False)
+        result = run(omit_npv(what_if(lesson.today.journey, options, market=MARKET)), jobs=1, steps=False)
         today, fewer = result.options
         gain = fewer.versus_baseline["customers_end"].difference
         assert gain.high < 0
@@ -88,18 +89,18 @@ def test_lessons_share_one_run_and_have_the_numbers_of_separate_runs(runs: list[
 @pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 @pytest.mark.usefixtures("runs", "with_reuse")
 def test_written_lesson_simulates_no_npv_and_a_later_run_does(monkeypatch: pytest.MonkeyPatch) -> None:
-    horizons, warm_up_market = [], tasks.warm_up_market
+    months, list_metrics = [], tasks.list_metrics_of_horizon
 
-    def record_horizon(baseline: Any, *rest: Any) -> Any:
-        horizons.append(baseline.market.months)
-        return warm_up_market(baseline, *rest)
+    def record_months(projection: Any) -> Any:
+        months.append(len(projection.months))
+        return list_metrics(projection)
 
-    monkeypatch.setattr(tasks, "warm_up_market", record_horizon)
+    monkeypatch.setattr(tasks, "list_metrics_of_horizon", record_months)
     lesson = in_market(market=MARKET | {"programmes": {"Call": {"churn_factor": 0.9}}})
     (year,) = project_years([replace(lesson, year=lesson.year.overridden(1))])
-    assert horizons == [2]
+    assert months == [2, 2]
     today, _ = run(lesson.year, replications=1, jobs=1, steps=False).options
-    assert horizons == [2, 2, 36]
+    assert "npv_3_years" in today.metrics
     assert year.means["lost"] == round(today.metrics["lost"].mean, 1)
 
 

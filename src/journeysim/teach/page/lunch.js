@@ -142,15 +142,16 @@ function getYearLoss(plan) {
 function describeYear() {
   const [first, second] = getYearPlans().map(getYearLoss);
   const n = formatNumber(Math.abs(first - second) || first);
-  if (!first && !second) return translate("A year of such days: no plan keeps more customers");
-  if (first === second) return formatMessage("A year of such days: the best plan keeps *{n}* more customers", { n });
+  const { period } = lesson;
+  if (!first && !second) return formatMessage("{period}: no plan keeps more customers", { period });
+  if (first === second) return formatMessage("{period}: the best plan keeps *{n}* more customers", { period, n });
   const dayGain = findLostCustomers(0, 0).length - findLostCustomers(0, 1).length;
   const plan = translate(second < first ? "the second plan" : "the first plan");
   return formatMessage(
     dayGain * (first - second) < 0
-      ? "One day can mislead. Over a year, {plan} keeps *{n}* more customers"
-      : "A year of such days: {plan} keeps *{n}* more customers",
-    { plan, n },
+      ? "One day can mislead. {period}: {plan} keeps *{n}* more customers"
+      : "{period}: {plan} keeps *{n}* more customers",
+    { period, plan, n },
   );
 }
 
@@ -421,11 +422,10 @@ const LUNCH_SCREENS = {
         return describeYear();
       }
       if (isServerStopped) return translate("The program has stopped, so the year cannot be simulated.");
-      return formatMessage("A year of such days: {n}% simulated", { n: Math.round(100 * (done ?? 0)) });
+      return formatMessage("{period}: {n}% simulated", { period: lesson.period, n: Math.round(100 * (done ?? 0)) });
     },
     pile: () => "fine",
-    footnote: () =>
-      joinNotes(translate("Customers lost in a year, compared with the best plan"), describeExactBehaviour(lesson)),
+    footnote: () => joinNotes(translate("Customers lost, compared with the best plan"), describeExactBehaviour(lesson)),
     begin: () => getYearPlans().forEach(fetchYearLoss),
     draw: () => {
       drawYearCosts(panels[0]);
