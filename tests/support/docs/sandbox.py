@@ -36,8 +36,9 @@ SMALLER_FILES = {
         (r"^( +)months: \d+$", r"\1months: 1\n\1warm_up_months: 1"),
         (r"^( +)customers: \d+", r"\g<1>customers: 600"),
         (r"opens: \d{4}-\d\d-\d\d$", "opens: 2027-01-05"),
-        (r"^days: \d+", "days: 5"),
+        (r"^journey: .*/(claims|mortgage)\.yaml$", r"\g<0>\ndays: 5"),
     ),
+    "scenarios/fewer-calls.yaml": ((r"^journey: .*", r"\g<0>\ndays: 5"),),
     "scenarios/advisers-help.yaml": (
         (r"^market: .*", "market: {customers: 600, months: 2, warm_up_months: 1}\nreplications: 2"),
     ),
