@@ -60,12 +60,13 @@ def build_town(projection: Projection, replication: int, neighbours: range) -> T
 
 
 def _list_our_stories(projection: Projection) -> list[dict[str, Any]]:
-    """Return one table per month of who told whom about our bank."""
+    """Return one table per month of the projection, of who told whom about our bank."""
     trace = projection.option_state.trace
     assert trace is not None
     assert trace.stories is not None
-    chosen = [(month["bank"] == OURS) & (month["sender"] != _MEDIA) for month in trace.stories]
+    months = trace.stories[: len(projection.months)]
+    chosen = [(month["bank"] == OURS) & (month["sender"] != _MEDIA) for month in months]
     return [
         {key: month[key][rows] for key in ("sender", "recipient", "sign", "depth", "story")}
-        for month, rows in zip(trace.stories, chosen, strict=True)
+        for month, rows in zip(months, chosen, strict=True)
     ]

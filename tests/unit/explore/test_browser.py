@@ -127,7 +127,7 @@ def test_page_shows_the_final_figures_and_copies_a_scenario_that_gives_them(
     doubt = {"worse": "", "uncertain": ", which may be random variation"}
     assert result.judgement.words["en"] in page.locator("#details").inner_text()
     assert page.locator("h1").inner_text() == (
-        f"With tellers cut from 2 to 1, you have {fewer} fewer customers after a year"
+        f"With tellers cut from 2 to 1, you have {fewer} fewer customers after one year"
         f"{doubt[result.judgement.effects['customers_end']]}."
     )
     assert page.locator("h2").all_inner_texts() == [
@@ -291,7 +291,7 @@ def test_enlarged_town_follows_one_story_at_a_time(open_page, server):
     page.get_by_role("button", name="Next story").click()
     assert town.evaluate_all(PICTURES) != first
     page.get_by_role("button", name="Show good stories").click()
-    assert "good stories heard in a year" in page.locator(".enlarged").inner_text()
+    assert "good stories heard in one year" in page.locator(".enlarged").inner_text()
     page.keyboard.press("Escape")
     assert page.locator("h2:visible").count() == 4
 
@@ -377,7 +377,7 @@ def test_page_uses_the_words_and_outcomes_of_the_map(open_page, long_server):
     page = open_page(long_server.address)
     english = page.locator("body").inner_text()
     assert english.startswith("</script><b>The Northern")
-    assert "of the original patients leave in a year" in english
+    assert "of the original patients leave in one year" in english
     assert "customers" not in english
     assert re.search(r"\d successes a day", english)
     page.get_by_role("button", name="中文").click()

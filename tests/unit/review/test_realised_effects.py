@@ -11,7 +11,8 @@ from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import fit_branch, write_map
 from journeysim.journey.load import load_journey
-from journeysim.review.realised_effects import _ReplayPeriod, estimate_realised_effect
+from journeysim.review.realised_effects import OptionForecast, _ReplayPeriod, estimate_realised_effect
+from journeysim.review.summary import _list_costs
 
 TARGET_MIN = 5.0
 
@@ -71,3 +72,15 @@ def test_short_days_are_excluded_from_full_days(maps):
     whole = replace(days, customers=until_noon).full_days
     assert {*until_noon["date"]} - {*whole.customers["date"]} == {eve}
     assert days.full_days.day_count == days.day_count
+
+
+def test_every_forecast_cost_says_what_time_it_covers():
+    forecasts = [
+        OptionForecast("Training", 0.7, 0.8, 1200, "year", "EUR", one_off_cost=900),
+        OptionForecast("Help", 0.7, 0.8, -50, "day", "EUR"),
+    ]
+    assert _list_costs(forecasts) == [
+        (-50, "50 EUR a day"),
+        (1200, "1,200 EUR a year"),
+        (900, "900 EUR once"),
+    ]

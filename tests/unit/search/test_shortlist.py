@@ -61,7 +61,9 @@ def test_each_flag_asks_for_a_single_figure(line):
 def test_trade_off_says_what_is_left_out_and_what_the_winner_costs(line):
     line.write_text(LINE, encoding="utf-8")
     text = " ".join(str(best(line, jobs=1)).split())
-    assert "leaving out costs, targets and other effects. The winner costs 52,000 EUR a year more." in text
+    assert (
+        "leaving out costs, targets and other effects. The winner costs an extra 52,000 EUR a year." in text
+    )
     assert '"Five agents" is a trade-off' in text
 
 
