@@ -58,7 +58,7 @@ def check_answers(answers, months):
             # These parts leave out the first months, as the answer says, so their total must too.
             total = average_months(answers[word, "by month", option], min(RECENT_MONTHS, months), months)
         if preposition == "by" and total and answer.parts and not answer.has_other_total:
-            yield "parts", question, laws.check_parts(word, name, answer, total, months)
+            yield "parts", question, laws.check_parts(word, name, answer, total)
         if (word, ending) == ("cost per visit", "by step") and answer.total and not has_files:
             yield "costs", question, laws.check_step_costs(answer, answers["visits", ending, option])
         if elsewhere and answer.total:
@@ -141,7 +141,7 @@ def test_the_parts_of_a_narrower_question_make_its_total():
         split, alone = answers[word, f"{limit} by {by}", "Today"], answers[word, limit, "Today"]
         found = (
             *laws.check_possible(split),
-            *laws.check_parts(word, by, split, split.total, months=0),
+            *laws.check_parts(word, by, split, split.total),
             *laws.check_word(word, split.total, alone.total),
         )
         violations += [f"{word} {limit} by {by}: {figures}" for figures in found]
@@ -154,7 +154,7 @@ def test_the_parts_of_a_narrower_question_make_its_total():
     [("saturday", {"days": 8}), ("weeks", {"start_date": "2027-02-22", "days": 21}), ("branches", {})],
 )
 @pytest.mark.filterwarnings("ignore:.*the map gives no arrivals")
-def test_the_parts_of_a_yearly_figure_make_the_year(name, changes):
+def test_the_parts_of_a_count_make_its_total(name, changes):
     document, _alike = SCENARIOS[name](random.Random(0))
     options = {"Today": {}, **document.get("options", {})}
     run = simulate(document | changes, scenario=name, replications=2, options=options)
@@ -163,15 +163,16 @@ def test_the_parts_of_a_yearly_figure_make_the_year(name, changes):
     answers, _tables = ask(run, [(word, f"by {by}") for word, by in product(words, parts)])
     for word, by, option in product(words, parts, options):
         answer = answers[word, f"by {by}", option]
-        assert list(laws.check_parts(word, by, answer, answer.total, months=0)) == []
-    # Eight days have some weekdays twice, but a year has as many of each.
-    hours = answers["staff hours", "by weekday", "Today"].parts
-    assert name == "weeks" or hours["mon"]["value"] == pytest.approx(hours["fri"]["value"], rel=0.2)
+        assert list(laws.check_parts(word, by, answer, answer.total)) == []
+    if name == "saturday":  # eight days have two Mondays and one Friday, so they stand for no year
+        hours = answers["staff hours", "by weekday", "Today"].parts
+        assert hours["mon"]["period"] == "in 8 days"
+        assert hours["mon"]["value"] == pytest.approx(2 * hours["fri"]["value"], rel=0.2)
 
 
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:.*the map gives no arrivals")
-def test_the_profit_of_six_weekdays_is_spread_over_the_baselines_five():
+def test_the_daily_profit_is_the_mean_of_six_weekdays():
     document, _alike = SCENARIOS["saturday"](random.Random(0))
     options = {"Today": {}, **document["options"]}
     run = simulate(document, scenario="saturday", days=10, replications=2, options=options)
@@ -179,7 +180,7 @@ def test_the_profit_of_six_weekdays_is_spread_over_the_baselines_five():
     answer = answers["profit", "by weekday", "Saturday"]
     days = [part["value"] for part in answer.parts.values()]
     assert len(days) == 6
-    assert sum(days) == pytest.approx(5 * answer.total["value"])
+    assert sum(days) == pytest.approx(6 * answer.total["value"])
 
 
 @pytest.mark.slow
@@ -191,7 +192,7 @@ def test_twelve_months_make_the_year():
     for answer in answers.values():
         months = [part["value"] for part in answer.parts.values()]
         assert len(months) == 12
-        assert sum(months) == pytest.approx(answer.total["value"], rel=0.005)
+        assert sum(months) == pytest.approx(answer.total["value"])
 
 
 @pytest.mark.slow

@@ -7,12 +7,7 @@ EXEMPTIONS = {
         r"\[changed_days\]": "the days that an option changes are not all days",
         r"hotline: (?!(number of )?hang-ups).* by (step|channel)": "steps count attempts, the total callers",
         r"(satisfaction|days at a step) by (step|channel)": "a score or a delay belongs to no one part",
-        r"saturday: (visits|volume|calls|cases|profit) by weekday .* Saturday": (
-            "the total has the baseline's days"
-        ),
-        r"saturday: (overtime|profit|number of .*) by month .* Saturday": "the total has the baseline's days",
         r"app: (visits|volume|cases) by weekday": "the total spreads the weekend's visits over the open days",
-        r"(staff hours|successes) by month": "months differ in their open days, so only twelve make a year",
         r"hotline: number of hang-ups by month": "stored only for the last attempt, as its label says",
         r"by state": "a customer can be in several states, or in none",
         r"cost per visit by step": "a visit can pass several steps, so `check_step_costs` adds the costs up",
@@ -32,6 +27,8 @@ EXEMPTIONS = {
         r"longest .* by month": "the longest grows with the days that the run has in a month",
     },
     "word": {
+        r"saturday: .* by weekday .* Saturday": "a daily total has the option's own open days, as labelled",
+        r"(staff hours|successes) by month": "the total of the months names its own period",
         r"hotline: number of hang-ups by (segment|weekday)": "of the last attempt, as its label says",
         r"(app|back_office): (service time|backlog) by": "alone, it is that of a named step with a queue",
         r": (complaints|(bad|good) stories( told)?) by (wait|queue wait|days)": "given and labelled per 100",

@@ -48,11 +48,11 @@ def _allow_for_weights(samples):
     return SIZE_VARIATION * known.std(ddof=1) if known.size > 1 else 0.0
 
 
-def check_parts(word, by, answer, whole, months):
+def check_parts(word, by, answer, whole):
     parts, total = answer.parts.values(), whole["value"]
     values = [part["value"] for part in parts]
-    is_yearly = answer.figure.is_total or (answer.is_amount and answer.figure.name.endswith("_per_year"))
-    are_periods = (by in ("weekday", "month") or answer.source == "day") and not is_yearly
+    is_total = answer.figure.is_total or (answer.is_amount and answer.figure.name.endswith("_per_year"))
+    are_periods = (by in ("weekday", "month") or answer.source == "day") and not is_total
     if word.startswith("longest"):
         most = max((part["value"] for part in parts if not part["thin"]), default=0)
         if most > total * (1 + EXACT):
@@ -60,7 +60,7 @@ def check_parts(word, by, answer, whole, months):
     elif answer.figure.name == "drop_out_fraction" and by == "step":
         yield from _check_average(word, _add_up_by_need(answer), whole)
     elif answer.is_amount and not are_periods:
-        added = sum(values) * (12 / months if answer.source == "month" else 1)
+        added = sum(values)
         is_product = answer.figure.name == "abandoned_per_day"  # of two means
         slack = max(_allow_for_weights(part["samples"]) for part in parts) if is_product else 0.0
         if not is_equal(added, total, slack=slack):

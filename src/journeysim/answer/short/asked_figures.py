@@ -97,8 +97,11 @@ def _name_amount(ranking: Ranking, row: AnswerRow, option: str) -> str:
     figure = FIGURES[row.key.metric]
     if not figure.name.endswith(IN_PERIOD):
         return figure.phrase
-    account = ranking.accounts[option]
-    period = account.period if figure.is_money or not account.freed else account.freed.period
+    account = ranking.accounts.get(option)
+    if account is None:  # the baseline's own cost
+        period = ranking.card.get_money_period(ranking.card.baseline)
+    else:
+        period = account.period if figure.is_money or not account.freed else account.freed.period
     return _("{amount} {period}").format(amount=figure.phrase, period=period.describe())
 
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT, NarrowedRow, sort_places
+from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT, OWN_DAYS, NarrowedRow, sort_places
 from journeysim.answer.estimates.calls import find_call_period
 from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CLOSED_IN_TIME, SUCCESSES_IN_TIME
 from journeysim.answer.estimates.results import MetricKey
@@ -145,7 +145,8 @@ def name_row(ranking: Ranking, row: Row, *, as_subject: bool = False) -> str:
         text = _("{figure} by {dimension}: {group}").format(
             figure=text, dimension=row.group[0], group=row.group[1]
         )
-    if row.dates and not as_subject:
+    is_whole_run = "{months}" in template and key.month == ranking.months
+    if row.dates and not (as_subject or is_whole_run):
         dates = row.dates.last if "{months}" in template else row.dates.describe()
         text = _("{name} ({detail})").format(name=text, detail=dates)
     if figure.is_money:
@@ -174,6 +175,8 @@ def _name_base(ranking: Ranking, row: Row) -> str:
         return _("{place} (to the last visit)")
     if row.base == LAST_ATTEMPT:
         return _("{place} (at the last attempt)")
+    if row.base == OWN_DAYS:
+        return _("{place} (on own open days)")
     if row.base == "visits" and row.figure.base == "queue":
         return _("{place} (all visits)") if ranking.options else "{place}"
     if (

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 
 import numpy as np
 
+from journeysim.answer.estimates.asked_rows import OWN_DAYS
 from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.rows import Row, find_clear_options, get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
@@ -101,22 +102,30 @@ def sharpen_total(reply: Reply) -> Reply:
 
 
 def explain_changed_days(card: Scorecard, reply: Reply) -> list[str]:
-    """Return a note if a market's options average a daily amount over other days than the baseline."""
+    """Return a note if an option averages a daily amount over other days than the baseline."""
+    if (option := next(_iter_options_with_other_days(card, reply), None)) is None:
+        return []
+    text = _(
+        "Each daily figure is an average over its own open days, which {option} changes, "
+        "so it can rise or fall for that reason alone."
+    )
+    return [text.format(option=quote_name(option))]
+
+
+def _iter_options_with_other_days(card: Scorecard, reply: Reply) -> Iterator[str]:
+    if reply.total and reply.total.base == OWN_DAYS:
+        length = len(card.run.scenario.baseline_option.days)
+        yield from (name for name, option in card.definitions.items() if len(option.days) != length)
     owners = _list_daily_owners(reply)
     if not (owners and card.has_market):
-        return []
+        return
     calendars = {name: find_open_dates(each.market) for name, each in card.definitions.items() if each.market}
     usual = calendars[card.baseline.name]
     for option, dates in calendars.items():
         branches = (name for name in owners if dates.get(name) and usual.get(name))
         is_part_changed = any(dates[name] != usual[name] for name in branches)
         if is_part_changed or set(chain(*dates.values())) != set(chain(*usual.values())):
-            text = _(
-                "Each daily figure is an average over its own open days, which {option} changes, "
-                "so it can rise or fall for that reason alone."
-            )
-            return [text.format(option=quote_name(option))]
-    return []
+            yield option
 
 
 def _list_daily_owners(reply: Reply) -> set[str]:
