@@ -14,7 +14,7 @@ from journeysim.branch.cases.follow_ups import PendingContacts
 from journeysim.branch.model.day_plan import list_open_days
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import ENGINES, simulate_batches
-from journeysim.market.projection.metrics import compute_projection_metrics
+from journeysim.market.projection.metrics import list_metrics_of_horizon
 from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import MarketOption
 from journeysim.scenario.loading.scenario_loader import parse_scenario
@@ -71,7 +71,7 @@ def test_schedulers_agree_in_a_market_that_customers_leave(seed, monkeypatch):
 
     def project():
         projections = project_options(chosen, 0, seed=2, replication=0, target_wait_min=10, keep_steps=True)
-        return [(each.build_steps_table(), compute_projection_metrics(each)) for each in projections]
+        return [(each.build_steps_table(), list_metrics_of_horizon(each)) for each in projections]
 
     compiled = project()
     # The SimPy engine would take minutes, so only the scheduler is replaced.

@@ -56,9 +56,9 @@ def test_a_rival_can_open_on_any_day_before_the_date_in_the_hint():
     def load(day):
         return load_market(customers=5000, months=12, rivals={"Old": {"share": 0.4}, "New": {"opens": day}})
 
-    with pytest.raises(InputError, match="use a date before 2028-01-04"):
-        load("2028-01-04")
-    for day in ("2027-12-22", "2028-01-03"):
+    with pytest.raises(InputError, match="use a date before 2028-01-01"):
+        load("2028-01-01")
+    for day in ("2027-12-22", "2027-12-31"):
         assert load(day).baseline_option.market.banks[-1].opens == 11
 
 
