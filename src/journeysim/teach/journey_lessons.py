@@ -18,7 +18,6 @@ from journeysim.scenario.scenario import Option, Scenario
 from journeysim.teach.guesses import write_guesses, write_time_guesses
 from journeysim.teach.lesson import ChangedFile, LessonFile, SideFile
 from journeysim.teach.lesson_loader import Lesson
-from journeysim.teach.npv_need import may_show_npv, omit_npv
 from journeysim.teach.progress import ProgressFactory
 from journeysim.teach.year_projection import run_year
 from journeysim.utils.tones import BETTER, WORSE
@@ -57,9 +56,6 @@ def build_journey_lessons(
     """Build a lesson for each of the options, from the run that ``journeysim run`` would make."""
     today = scenario.baseline_option
     long_enough = replace(scenario, options=tuple(map(_extend_days, scenario.options)))
-    # The animation shows no NPV, but the lessons' year reuses this run.
-    if today.market is not None and not may_show_npv(scenario):
-        long_enough = omit_npv(long_enough)
     run = run_year(long_enough, start_progress(scenario.name, gettext_noop("simulations")))
     ranks = {each.name: rank for rank, each in enumerate(get_scorecard(run).curve)}
     options = sorted(options, key=lambda option: ranks.get(option.name, len(ranks)))

@@ -29,7 +29,7 @@ from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import Scenario
 from journeysim.teach.lesson_loader import YEAR_METRICS, Lesson
-from journeysim.teach.npv_need import may_show_npv, omit_npv
+from journeysim.teach.npv_need import omit_npv
 from journeysim.teach.progress import ProgressFactory, ignore_progress
 from journeysim.teach.stored_years import load_year, write_cache
 from journeysim.teach.summary_screen import is_reworded, record_chain
@@ -117,7 +117,7 @@ def project_years(
             else scenario.baseline_option.journey.name
         )
         is_generated = all(each.is_generated for each in batch.values())
-        if not (is_generated and may_show_npv(scenario)):
+        if not any(each.is_generated for each in batch.values()):  # which quote the run's answer
             scenario = omit_npv(scenario)
         result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
         chain = record_chain(result) if is_generated else {}

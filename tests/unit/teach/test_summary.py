@@ -70,9 +70,7 @@ def test_a_new_label_reaches_the_chain(folder):
     assert "新机器" in document.lessons[0]["chain"]["title"]
 
 
-def test_an_option_that_bypasses_service_has_no_chain_and_no_npv(tmp_path):
-    document, (run,) = teach(tmp_path, "  Flyers: {new_customers: 40}\n")
-    (lesson,) = document.lessons
-    assert "npv_3_years" not in run.options[0].metrics
+def test_an_option_that_bypasses_service_has_no_chain(tmp_path):
+    (lesson,) = teach(tmp_path, "  Flyers: {new_customers: 40}\n")[0].lessons
     assert lesson["year"]
     assert "chain" not in lesson
