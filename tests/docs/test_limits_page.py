@@ -45,6 +45,7 @@ CONSTANTS = {
     "Slider settings in that page": "explore.offline._MAX_SETTINGS",
     "Steps on a slide": "report.drawing.slide.pages.MAX_STEPS",
     "Visits in a drawing": "report.drawing.counting.sample._MAX_VISITS",
+    "Weeks of a year in saved steps and pictures, without a market": "running.kept_weeks._MAX_WEEKS",
     "Types in a fitted calling ratio": "calibration.estimation.calling_ratio._MAX_TYPES",
     "Consecutive calls in that ratio": "calibration.estimation.calling_ratio._MAX_RUN",
     "Rows that Excel opens": "report.exports._MAX_EXCEL_ROWS",
@@ -153,13 +154,13 @@ def read_likeliest_limits(folder):
     return [" ".join(item.split()) for item in re.split(r"(?m)^\d\. ", opening)[1:]]
 
 
-def test_first_screen_gives_the_same_five_limits_in_both_languages():
+def test_first_screen_gives_the_same_three_limits_in_both_languages():
     def list_facts(item):
         words = re.sub(r"\]\(.*?\)", "", item)
         return re.findall(r"`.+?`|\d+%", words), re.findall(r"\]\((\.\./explanation/.+?)\)", item)
 
     english, chinese = map(read_likeliest_limits, ("reference", "zh"))
-    assert len(english) == 5
+    assert len(english) == 3
     for item in english + chinese:
         assert re.fullmatch(r"\*\*.+\*\* .+", item), "state the limit in bold, and then what to do"
         assert "](" in item, "link to the details"
