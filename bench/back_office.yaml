@@ -1,4 +1,4 @@
-# A small market whose loan applications pass through a back office. The programme extends the simulation to 36 months.
+# A small market whose loan applications pass through a back office.
 scenario: A small market with files
 replications: 2
 

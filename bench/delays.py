@@ -22,14 +22,13 @@ _FILES = {"lane": "back", "without_customer": True, "queue": "files", "service_t
 def build_markets_with_waits() -> dict[str, dict[str, Any]]:
     """Return a scenario for each kind of wait, by name."""
     return {
-        # Both versions must do the same work, and from 12 months only 1.2.0 extrapolates this option's NPV.
-        "a market with a delay": _build_scenario(_DELAY, months=36),
+        "a market with a delay": _build_scenario(_DELAY),
         "a market with files, then a delay": _build_scenario({"after": "3 days"}, has_files=True),
         "a market with files, then a queue at once": _build_scenario({}, has_files=True),
     }
 
 
-def _build_scenario(delay: dict[str, Any], *, has_files: bool = False, months: int = 12) -> dict[str, Any]:
+def _build_scenario(delay: dict[str, Any], *, has_files: bool = False) -> dict[str, Any]:
     def call(minutes: int, rules: list[dict[str, Any]]) -> dict[str, Any]:
         service = {"gamma": {"mean": f"{minutes} min", "cv": 0.5}}
         return {
@@ -69,7 +68,7 @@ def _build_scenario(delay: dict[str, Any], *, has_files: bool = False, months: i
         "scenario": "Fraud claims",
         "journey": journey,
         "start_date": "2027-01-01",
-        "market": {"customers": 3000, "months": months},
+        "market": {"customers": 3000, "months": 36},
         "options": {"Today": {}, "Strict": {"set": {"touchpoints.decision.next.rejected.probability": 0.95}}},
     }
 

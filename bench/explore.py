@@ -31,7 +31,6 @@ from bench.models import FOLDER
 
 _STAFF_MOVE = {"staff.tellers": 3}
 _VISITS_MOVE = {"visits": 20}
-"""A move whose NPV cannot be extrapolated, so that its final figures wait for 36 months."""
 SLIDER_MOVES = (
     _STAFF_MOVE,
     _VISITS_MOVE,

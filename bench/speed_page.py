@@ -70,14 +70,14 @@ validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f}
 |---|--:|
 {tasks}
 
-`lunch-hour` simulates 4 options for 24 months, 16 times. The seconds of the examples and of the live page are
+`lunch-hour` reports 24 months of 4 options, run 16 times. The seconds of the examples and of the live page are
 wall-clock times on two cores. Other times are for one process, and a market's year excludes the warm-up.
 Custom rules are timed with a rule that has no effect.
 """
 _LIVE_PAGE_ROWS = {
     "branch panels after a slider move": "branch panels after a slider move (median)",
     "final figures after changing the staff": "final figures after changing the staff",
-    "final figures after changing the visits": "final figures after changing the visits (36 months)",
+    "final figures after changing the visits": "final figures after changing the visits",
     "memory of all processes together": "memory of all processes together (median)",
 }
 """The labels of the measurements of the live page that the page shows."""

@@ -97,10 +97,10 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
     measured = [
         RunTiming(what, seconds, seconds * textbook, max_customers, mb)
         for what, seconds, max_customers, mb in (
-            ("advisers-help (make run)", example_s, 120_000, example_mb),
-            ("the first answer to the main scenario, two cores", first_s, 150_000, peak_mb),
-            ("the whole of it: 4 options, 16 worlds, 24 months", whole_s, 480_000, peak_mb),
-            ("100 branches, 1,000,000 people, 12 months", city_s, 2_000_000, city_mb),
+            ("advisers-help (make run)", example_s, 240_000, example_mb),
+            ("the first answer to the main scenario, two cores", first_s, 210_000, peak_mb),
+            ("the whole of it: 4 options, 16 worlds, 24 months", whole_s, 672_000, peak_mb),
+            ("100 branches, 1,000,000 people, 12 months", city_s, 4_700_000, city_mb),
         )
     ]
     # Take the best of 5 runs, because a difference of two times is sensitive to noise.
