@@ -3,7 +3,7 @@ scenario: Shop
 journey:
   journey: Shop
   currency: CNY
-  hours: {mon: 09:00-11:00, wed: 09:00-11:00}  # few days, because a market can simulate 36 months
+  hours: {mon: 09:00-11:00, wed: 09:00-11:00}  # few days, because a market simulates 36 months
   segments:
     regular: {share: 0.7, margin_per_year: 900, patience: 15 min}
     vip: {share: 0.3, margin_per_year: 2000, patience: 10 min}

@@ -1,232 +1,200 @@
-"""A three-year NPV does not depend on how many of its months the scenario simulates."""
+"""A market's ``months`` select what the tables show, and change nothing that is simulated."""
 
 from __future__ import annotations
 
 import random
+from datetime import date, timedelta
+from functools import cache
 
+import numpy as np
 import pytest
-from scipy import stats
-from tests.support.market.money_laws import DESK, make_bank, measure_npv_gain, run_bank
+from tests.support.branch.days import changed
+from tests.support.market.money_laws import BRANCH, make_bank, measure_npv_gain, run_bank
 
-from journeysim.market.projection.long_horizon import needs_long_horizon
-from journeysim.market.projection.safe_changes import SAFE_ENTRY_KEYS
-from journeysim.running.tasks import build_alternatives
+from journeysim.market.projection.metrics import NPV_PARTS
+from journeysim.running.tasks import build_market_task
 
-YEAR = {"customers": 1000, "months": 12}
-RIVALS = {"rivals": {"A": {"share": 0.4}, "B": {"share": 0.25}}}
-TWO = {"staff.tellers.count": 2}
-SLOW = {"touchpoints.desk.queue": {"extra_wait": "12 min"}}
-TRIAL = {"from": "2027-07-01", "until": "2027-12-31"}
-SALES = {
-    "outcomes": {"sold": {"kind": "success", "value": 40}},
-    "staff": {"tellers": {"count": 3, "cost_per_hour": 30}},
-    "touchpoints": {"desk": DESK | {"outcome": "sold"}},
+pytestmark = pytest.mark.slow
+
+MONTHS = (1, 4, 12, 18, 36, 40)
+NPV_METRICS = ("npv_3_years", "npv_by_word_of_mouth", "complaint_cost_3_years", *NPV_PARTS)
+OPEN_DAYS = {"mon": "09:00-11:00", "thu": "09:00-11:00"}
+SMALL = {
+    "journey": BRANCH | {"hours": OPEN_DAYS, "arrivals": {"per_hour": 6}},
+    "market": {"customers": 200, "warm_up_months": 1, "cost_per_complaint": 40},
+    "settings": {},
+    "option": {"set": {"staff.tellers.count": 2}, "cost_once": 500},
 }
-OFFICE = {
-    "arrivals": "8 per hour",
-    "patience": "5-20 min",
-    "hours": {"mon-wed": "09:00-15:00"},
-    "segments": {"young": {"share": 0.5}, "old": {"share": 0.5}},
-    "needs": {"cash": {"share": 0.8, "start": "desk"}, "advice": {"share": 0.2, "start": "talk"}},
-    "staff": {
-        "tellers": {"count": 2, "cost_per_hour": 2, "serves": ["counter"]},
-        "advisers": {"count": 1, "cost_per_hour": 2, "serves": ["office"]},
-    },
-    "queues": {"counter": {}, "office": {}},
-    "touchpoints": {
-        "desk": {"queue": "counter", "service_time": "8 min"},
-        "talk": {
-            "queue": "office",
-            "service_time": "15 min",
-            "next": [{"to": "desk", "probability": 0.3}, "leave"],
+
+
+def draw_dates(draw):
+    """Return the first and last of at least two weeks, which begin within the NPV's years."""
+    first = date(2027, 4, 1) + timedelta(draw.randrange(900))
+    return str(first), str(first + timedelta(draw.randrange(14, 300)))
+
+
+def draw_period(draw):
+    first, last = draw_dates(draw)
+    return draw.choice([{"from": first}, {"from": first, "until": last}])
+
+
+def draw_programme(draw):
+    return {draw.choice(["win_back", "follow_up"]): 0.3, "cost_each": 8, **draw_period(draw)}
+
+
+def list_days(first, last):
+    return (
+        np.arange(first, np.datetime64(last) + np.timedelta64(1, "D"), dtype="datetime64[D]")
+        .astype(str)
+        .tolist()
+    )
+
+
+FEATURES = {
+    "season": lambda draw: {"journey.arrivals.day_factor": {draw.choice(["jan", "jul", "dec"]): 1.8}},
+    "dated peak": lambda draw: {"journey.arrivals.day_factor": {"..".join(draw_dates(draw)): 2}},
+    "period": lambda draw: {"option.period": draw_period(draw)},
+    "dated closure": lambda draw: {"option.set.hours": OPEN_DAYS | {"..".join(draw_dates(draw)): "closed"}},
+    "other hours": lambda draw: {"option.set.hours": {"mon": draw.choice(["09:00-10:00", "09:00-12:00"])}},
+    "overload": lambda draw: {"journey.arrivals.per_hour": draw.randint(12, 18)},
+    "open cases": lambda draw: {
+        "journey.outcomes": {"sold": {"kind": "success", "value": 40}},
+        "journey.touchpoints.desk.next": [{"to": "sign", "probability": 0.3, "after": "10 days"}, "leave"],
+        "journey.touchpoints.sign": {
+            "served_by": "tellers",
+            "service_time": "3 min",
+            "cost": draw.randint(1, 5),
+            "outcome": "sold",
         },
     },
-}
-BUSY = OFFICE | {"arrivals": "14 per hour"}
-SHIFTS = {"full day": {"people": 3, "on": "mon-wed", "hours": "09:00-15:00"}}
-BREAKDOWN = {"uptime": "2 h", "repair": "30 min"}
-LISTED = {
-    "staff.tellers.count": 3,
-    "staff.tellers.shifts": SHIFTS,
-    "staff.tellers.more": {"mon": 1},
-    "staff.tellers.sickness_rate": 0.2,
-    "staff.advisers.serves": ["office", "counter"],
-    "staff.advisers.cost_per_hour": 5,
-    "staff.tellers.time_factor": 0.7,
-    "staff.tellers.speeds_up": {"from_length": 1, "time_factor": 0.7},
-    "staff.tellers.attentive_share": 0.99,
-    "staff.kiosks": {"count": 1, "kind": "machine", "serves": ["counter"], "breakdown": BREAKDOWN},
-    "staff.tellers.absent": {"tue": 1},
-    "queues.counter.discipline": "shortest_service",
-    "queues.counter.capacity": 1,
-    "queues.counter.balk": {"at_length": 1},
-    "queues.counter.patience": "2 min",
-    "queues.counter.waiting_conditions": ["seated", "occupied"],
-    "queues.counter.extra_wait": "6 min",
-    "queues.counter.last_ticket": {"before_close": "30 min"},
-    "waiting_areas.hall": {"queues": ["counter", "office"], "capacity": 2, "seats": 1},
-    "touchpoints.desk.service_time": "5 min",
-    "touchpoints.desk.wrap_up": "3 min",
-    "touchpoints.desk.failure_rate": 0.1,
-    "segments.old.priority": 1,
-    "segments.old.sales_factor": 1.1,
-    "segments.young.patience": "2 min",
-    "segments.young.acceptable_wait": "1 min",
-    "needs.advice.patience": "3 min",
-    "patience": "3 min",
-    "market.cost_per_complaint": 50,
-}
-UNLISTED = {
-    "queues.office.tickets_per_day": 8,
-    "staff.advisers.count.tue": 0,
-    "margin_per_year": 300.01,
-    "segments.old.satisfied_sales_factor": 1.1,
-    "segments.young.talkativeness": 2,
-    "hours": {"mon-wed": "09:00-14:00"},
-    "arrivals.volume_factor": 1.2,
-    "touchpoints.talk.next.desk.after": "15 working days",
-    "touchpoints.desk.if_abandoned": {"to": "desk", "after": "1 day"},
-}
-UNSAFE = {
-    "from November": {"set": TWO, "period": {"from": "2027-11-01"}},
-    "from next year": {"set": TWO, "period": {"from": "2028-01-01"}},
-    "trial": {"set": TWO, "period": TRIAL},
-    "trial and complaints": {"set": TWO | {"market.complaint_factor": 1.01}, "period": TRIAL},
-    "new customers": {"new_customers": 300},
-    "step cost": SLOW | {"touchpoints.desk.cost": 20},
-    "rival from November": {"market.rivals.New": {"opens": "2027-11-01", "score": {"mean": 0.6, "sd": 0.3}}},
-    "programme": {"market.programmes.Call": {"win_back": 0.2}},
+    "programme": lambda draw: {"changes": {"market.programmes.Call": draw_programme(draw)}},
+    "state": lambda draw: {
+        "market.states": {
+            "Upset": {"bad_visits": 1, "months": 2, "initial_share": 0.1, "churn_factor": draw.randint(2, 3)},
+            "Savers": {"entering_per_year": 0.2, "months": 6, "initial_share": 0.1, "margin_factor": 1.5},
+        }
+    },
+    "branches": lambda draw: {
+        "market.branches": {"North": {"customers": 120}, "South": {"customers": 80}},
+        "settings.set": {"branches.South.margin_per_year": draw.choice([300, 500])},
+    },
+    "new customers": lambda draw: {"option.new_customers": draw.randint(10, 30)},
+    "news": lambda draw: {
+        "market.events": {"Video": {"date": draw_dates(draw)[0], "story": "bad", "reach": 50}}
+    },
+    "known churn": lambda draw: {"market.churn_per_year": draw.choice([0.08, 0.15])},
+    "country": lambda draw: {"journey.country": draw.choice(["US", "DE"]), "journey.hours.holiday": "closed"},
+    "closed dates": lambda draw: {"settings.closed": list_days(*draw_dates(draw))},
+    "start": lambda draw: {"settings.start_date": draw.choice(["2027-01-31", "2027-03-15"])},
 }
 
 
-def make_peak(days):
-    return {"arrivals": {"per_hour": 4, "day_factor": {days: 2}}}
+def draw_market(seed):
+    """Return a market with a third of the features. Each three seeds in a row have all of them."""
+    names = random.Random(seed // 3).sample(list(FEATURES), len(FEATURES))[seed % 3 :: 3]
+    draw = random.Random(seed)
+    return changed(SMALL, {path: value for name in names for path, value in FEATURES[name](draw).items()})
 
 
-def list_simulated(options, journey=None):
-    today, *others = build_alternatives(make_bank(options, journey, YEAR | RIVALS).options, None, "auto")
-    return [each.name for each in (today, *others) if needs_long_horizon(each, today)]
+def simulate(parts, months):
+    """Return the metrics of one replication, by option, scope, name, metric and month."""
+    market = parts["market"] | {"months": months}
+    option = parts["option"] | {"set": parts["option"]["set"] | parts.get("changes", {})}
+    scenario = make_bank({"Change": option}, parts["journey"], market, **parts["settings"])
+    results = build_market_task(scenario).run_replication(0)
+    return {(each.option, *row[:3], row.month): row.value for each in results for row in each.metrics}
 
 
-def list_each(changes):
-    return {f"Change {number}": {path: value} for number, (path, value) in enumerate(changes.items())}
+@cache
+def simulate_drawn(seed, months):
+    return simulate(draw_market(seed), months)
 
 
-@pytest.mark.slow
-def test_only_listed_changes_in_a_steady_market_are_extrapolated():
-    assert list_simulated(UNSAFE | {"Two": TWO, "Slow": SLOW}) == list(UNSAFE)
-    assert list_simulated(list_each(LISTED), OFFICE) == []
+def select_npv(metrics):
+    return {key: value for key, value in metrics.items() if key[3] in NPV_METRICS or key[1] == "ahead"}
 
 
-@pytest.mark.slow
-def test_any_other_key_is_simulated_even_beside_a_listed_one():
-    options = {name: {"staff.tellers.count": 3} | each for name, each in list_each(UNLISTED).items()}
-    assert list_simulated(options, OFFICE) == list(options)
+def sum_months(metrics, months, *key):
+    return sum(metrics.get((*key, month), 0.0) for month in range(1, months + 1))
 
 
-def test_the_list_names_only_keys_that_exist():
-    journey = (
-        make_bank({"Hall": {"waiting_areas.hall": LISTED["waiting_areas.hall"]}}, OFFICE).options[1].journey
+def list_cases():
+    """Compare each market with its 36 months: in CI at two other lengths, and in the long tests at all."""
+    others = [months for months in MONTHS if months != 36]
+    for seed in range(24):
+        quick = (others[seed % 5], others[(seed + 3) % 5]) if seed < 3 else ()
+        for months in others:
+            yield pytest.param(seed, months, marks=() if months in quick else pytest.mark.claims)
+
+
+each_case = pytest.mark.parametrize(("seed", "months"), list(list_cases()))
+
+
+@each_case
+def test_the_npv_is_the_same_for_every_number_of_months(seed, months):
+    npv, usual = (select_npv(simulate_drawn(seed, each)) for each in (months, 36))
+    assert npv == pytest.approx(usual, rel=1e-9, abs=1e-6)
+    assert npv["Change", "all", "", "npv_3_years", 0] != npv["Today", "all", "", "npv_3_years", 0]
+
+
+@each_case
+def test_the_reported_months_are_those_of_a_longer_run(seed, months):
+    short, long = (simulate_drawn(seed, each) for each in sorted((months, 36)))
+    # Prices of customers are lifetime values, which a run of over three years knows better.
+    monthly = {key: value for key, value in short.items() if key[-1] and not key[3].startswith("value_lost")}
+    assert {key[-1] for key in monthly} == set(range(1, min(months, 36) + 1))
+    assert monthly == pytest.approx({key: long[key] for key in monthly}, rel=1e-9, nan_ok=True)
+
+
+@each_case
+def test_yearly_complaint_costs_are_those_of_the_months_of_whole_years(seed, months):
+    years = -(-min(months, 36) // 12)
+    metrics, full = simulate_drawn(seed, min(months, 36)), simulate_drawn(seed, 36)
+    for option in ("Today", "Change"):
+        complaints = sum_months(full, 12 * years, option, "complaint", "complain", "complaints")
+        assert metrics[option, "all", "", "complaint_cost_per_year", 0] == pytest.approx(
+            40 * complaints / years
+        )
+
+
+@pytest.mark.parametrize(("months", "years"), [(4, 1), (18, 2), (40, 4)])
+def test_yearly_costs_are_the_sum_over_the_days_of_whole_years(months, years):
+    """Service takes no time to speak of, so nobody works overtime and each day's wages are known."""
+    changes = {
+        "journey.touchpoints.desk.service_time": {"constant": "0.01 s"},
+        "settings.closed": list_days("2027-08-01", "2027-08-31"),
+        "option.period": {"from": "2027-11-01", "until": "2028-02-29"},
+    }
+    metrics = simulate(changed(SMALL, changes), months)
+    dates = np.arange("2027-01-01", f"{2027 + years}-01-01", dtype="datetime64[D]")
+    is_open = np.is_busday(dates, weekmask="Mon Thu") & (
+        dates.astype("datetime64[M]") != np.datetime64("2027-08")
     )
-    for section, keys in SAFE_ENTRY_KEYS.items():
-        entry = next(iter(getattr(journey, section).values()))
-        assert set(keys.split()) <= {each.alias or name for name, each in type(entry).model_fields.items()}
+    has_help = (dates >= np.datetime64("2027-11-01")) & (dates <= np.datetime64("2028-02-29"))
+    for option, tellers in {"Today": 1, "Change": 1 + has_help}.items():
+        wages = (2 * 10 * tellers * is_open).sum()
+        assert metrics[option, "all", "", "staff_cost_per_year", 0] == pytest.approx(wages / years)
 
 
-@pytest.mark.parametrize("days", ["2027-12-06..2027-12-10", "2028-12-04..2028-12-08"])
-def test_one_special_week_beside_a_lasting_change_is_simulated(days):
-    assert list_simulated({"Both": TWO | make_peak(days)}) == ["Both"]
+def test_a_roster_that_runs_out_is_repeated_alike_for_every_number_of_months():
+    dates = np.arange("2027-01-01", "2028-01-01", dtype="datetime64[D]")
+    days = dates[np.is_busday(dates, weekmask="Mon Thu")].tolist()
+    count = {"mon-sun": 0} | {str(day): 1 + (day.month < 7) for day in days}
+    parts = changed(SMALL, {"journey.staff.tellers.count": count})
+    parts["option"] = {"set": {"staff.tellers.time_factor": 0.7}}
+    assert select_npv(simulate(parts, 4)) == pytest.approx(select_npv(simulate(parts, 12)))
 
 
-@pytest.mark.parametrize(
-    ("days", "simulated"),
-    [("2027-12-06..2027-12-10", ["Two"]), ("2027-07-01..2027-12-31", ["Two"]), ("mon", [])],
-)
-def test_a_peak_in_the_baseline_is_extrapolated_only_if_it_recurs(days, simulated):
-    assert list_simulated({"Two": TWO}, make_peak(days)) == simulated
-
-
-def draw_options(seed):
-    """Return three options with one to three listed changes, and one that also has an unlisted change."""
-    draw, options = random.Random(seed), {}
-    paths = [path for path in LISTED if path != "staff.tellers.shifts"]  # which excludes a count
-    for name in "ABCD":
-        options[name] = {path: LISTED[path] for path in draw.sample(paths, draw.randint(1, 3))}
-    path = draw.choice(list(UNLISTED))
-    options["D"][path] = UNLISTED[path]
-    return options
-
-
-def read_gains(run, option):
-    """Return an option's gain in NPV in each replication."""
-    rows = run.table("metrics").filter(scope="all", metric_name="npv_3_years").sort("replication")
-    return (rows.filter(option=option)["value"] - rows.filter(option="Today")["value"]).to_numpy()
-
-
-def check_agreement(options, journey, replications, seed):
-    market = YEAR | {"warm_up_months": 6}
-    short, full = (
-        run_bank(options, journey, market | {"months": months}, replications, seed=seed)
-        for months in (12, 36)
-    )
-    for name, changes in options.items():
-        errors = read_gains(short, name) - read_gains(full, name)
-        chance = stats.t.ppf(0.999, replications - 1) * stats.sem(errors)
-        allowed = 0.03 * abs(measure_npv_gain(full, name))
-        if journey is BUSY:
-            # Those who are gained or lost change the queues, and with them the share of visits served.
-            from_customers = sum(full[name][f"npv_from_{part}"] for part in ("kept", "won", "served"))
-            allowed = max(allowed, 0.15 * abs(from_customers))
-        assert abs(errors.mean()) <= max(chance, allowed), changes
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.claims) for seed in range(1, 4))])
-def test_the_npv_of_a_generated_option_is_the_same_from_one_year_as_from_three(seed):
-    check_agreement(draw_options(seed), BUSY if seed % 2 else OFFICE, 12, seed)
-
-
-@pytest.mark.claims
-def test_each_listed_change_extrapolates():
-    check_agreement(list_each(LISTED), OFFICE, 8, seed=1)
-
-
-def compare_horizons(options, journey=None):
-    """Return the NPVs from a run of one year, after checking them against a run of three."""
-    market = YEAR | RIVALS | {"warm_up_months": 2}
-    runs = (run_bank(options, journey, market | {"months": months}) for months in (12, 36))
-    short, full = ({name: measure_npv_gain(run, name) for name in options} for run in runs)
-    assert short == pytest.approx(full)
-    return short
-
-
-@pytest.mark.slow
 def test_a_late_start_keeps_its_benefit():
     faster = {"set": {"staff.tellers.time_factor": 0.6}, "period": {"from": "2027-11-01"}, "cost_once": 8000}
-    assert compare_horizons({"Faster": faster})["Faster"] > 0
+    assert measure_npv_gain(run_bank({"Faster": faster}), "Faster") > 0
 
 
-@pytest.mark.slow
 def test_lost_customers_stop_buying():
-    assert compare_horizons({"Cheaper": SLOW | {"staff.tellers.cost_per_hour": 20}}, SALES)["Cheaper"] < 0
-
-
-@pytest.mark.slow
-def test_what_acts_at_once_is_not_taken_to_grow():
-    training = {"staff.tellers.attentive_share": 0.99}
-    options = {
-        "Sales": {"segments.customers.satisfied_sales_factor": 1.2},
-        "Cent": training | {"margin_per_year": 300.01},
+    sales = {
+        "outcomes": {"sold": {"kind": "success", "value": 40}},
+        "staff": {"tellers": {"count": 3, "cost_per_hour": 30}},
+        "touchpoints": {"desk": BRANCH["touchpoints"]["desk"] | {"outcome": "sold"}},
     }
-    assert min(compare_horizons(options).values()) > 0
-
-
-@pytest.mark.claims
-def test_every_other_npv_equals_that_of_three_years():
-    compare_horizons(UNSAFE)
-    compare_horizons({"Two": TWO}, make_peak("2027-07-01..2027-12-31"))
-
-
-@pytest.mark.slow
-def test_a_sales_factor_extrapolates():
-    check_agreement({"Sales": {"segments.old.sales_factor": 1.1}}, OFFICE, 3, seed=0)
+    cheaper = {"touchpoints.desk.queue": {"extra_wait": "12 min"}, "staff.tellers.cost_per_hour": 20}
+    assert measure_npv_gain(run_bank({"Cheaper": cheaper}, sales), "Cheaper") < 0

@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 from tests.support.market.fader_hardie import RETAINED_PERCENT, fit_first_years
-from tests.support.market.small_town import simulate, town
+from tests.support.market.small_town import simulate, simulate_months, town
 
 from journeysim import MarketRules
 
@@ -35,7 +35,7 @@ def by_month(run, metric):
 def test_every_replication_reproduces_the_churn_of_each_segment(young, old, changes):
     market = {"customers": 1000, "months": 12, "warm_up_months": 12}
     settings = {"parameter_sampling": "spread", "set": changes}
-    run = simulate(
+    run = simulate_months(
         town(replications=2, settings=settings, churn_per_year={"young": young, "old": old}, **market)
     )
     assert 1 - values(run, "retained_fraction", "young") == pytest.approx(young, abs=0.01)
@@ -46,14 +46,18 @@ def test_every_replication_reproduces_the_churn_of_each_segment(young, old, chan
 @pytest.mark.slow
 def test_other_segments_keep_the_default_churn_rate():
     settings = {"set": {"behaviour.churn.annual_rate": 0.1}}
-    run = simulate(town(customers=1000, warm_up_months=12, churn_per_year={"young": 0.4}, settings=settings))
+    run = simulate_months(
+        town(customers=1000, warm_up_months=12, churn_per_year={"young": 0.4}, settings=settings)
+    )
     assert 1 - values(run, "retained_fraction", "old") ** 4 == pytest.approx(0.1, abs=0.015)
 
 
 @pytest.mark.slow
 def test_baseline_event_adds_to_calibrated_churn():
     video = {"Video": {"date": "2027-01-10", "story": "bad", "reach": 1000, "retold": 0.5}}
-    run = simulate(town(customers=700, months=12, churn_per_year={"young": 0.2, "old": 0.2}, events=video))
+    run = simulate_months(
+        town(customers=700, months=12, churn_per_year={"young": 0.2, "old": 0.2}, events=video)
+    )
     assert values(run, "retained_fraction") < 0.795
 
 
@@ -82,8 +86,8 @@ def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
 @pytest.mark.parametrize("level", [{"behaviour.churn.annual_rate": 0.12}, {}], ids=["given", "unknown"])
 def test_baseline_is_stationary_with_heterogeneous_churn(level):
     market = {"replications": 8, "customers": 2000, "warm_up_months": 48}
-    run = simulate(town(settings={"set": SPREAD | level}, months=36, **market))
-    without = simulate(town(settings={"set": level}, **market))
+    run = simulate_months(town(settings={"set": SPREAD | level}, months=36, **market))
+    without = simulate_months(town(settings={"set": level}, **market))
     lost = by_month(run, "lost").reshape(3, 12).sum(axis=1)
     assert lost == pytest.approx(12 * by_month(without, "lost").mean(), rel=0.12)
     assert by_month(run, "customers") == pytest.approx(2000, rel=0.02)

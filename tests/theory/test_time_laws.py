@@ -9,6 +9,7 @@ from math import log1p
 import pytest
 from polars.testing import assert_frame_equal
 from tests.support.market.laws import burden, fixed
+from tests.support.market.small_markets import run_months
 
 import journeysim
 
@@ -57,7 +58,7 @@ def simulate(steps, *changes, need=(), engine="auto", **scenario):
         journey["staff"] = {"clerks": 40}
     options = {f"Option {number}": {"set": each} for number, each in enumerate([{}, *changes])}
     scenario = {"scenario": "Time", "journey": journey, "options": options} | (scenario or {"days": 100})
-    return journeysim.run(scenario, replications=2, jobs=1, progress=None, steps=False, engine=engine)
+    return run_months(journeysim.load_scenario(scenario), replications=2, engine=engine)
 
 
 def satisfy(*arguments, **keys):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from tests.support.market.small_markets import run_months
 from tests.support.shortcuts import shorten_settling
 
 import journeysim
@@ -33,9 +34,7 @@ def simulate(journey=BRANCH, changes=None, replications=2, **market):
     market = {"customers": 2000, "months": 3, **market}
     scenario = {"scenario": "S", "journey": journey, "market": market, "options": {"Today": {}}}
     with shorten_settling():
-        run = journeysim.run(
-            scenario, set=changes, replications=replications, jobs=1, steps=False, progress=None
-        )
+        run = run_months(journeysim.load_scenario(scenario, changes=changes or ()), replications=replications)
         find_record_tables(run, CURVE_QUESTIONS, Execution(jobs=1, reuse=Reuse(None)))
     return run
 

@@ -14,8 +14,13 @@ from pathlib import Path
 import numpy as np
 from scipy.special import stdtrit
 
+from journeysim.market.money import NPV_MONTHS
 from journeysim.market.parameters.uncertainty import SamplingMethod, apply_parameter_sample
-from journeysim.market.projection.metrics import compute_projection_metrics
+from journeysim.market.projection.metrics import (
+    compute_projection_metrics,
+    list_metrics_of_horizon,
+    list_yearly_money,
+)
 from journeysim.market.projection.replication import Projection, project_options
 from journeysim.market.settings import MarketOption
 from journeysim.scenario.loading.scenario_loader import load_scenario, parse_scenario
@@ -138,12 +143,18 @@ def simulate_scenario(
     outcomes = {}
     for number, alternative in enumerate(alternatives):
         projected = tuple(run[number] for run in runs)
-        found = tuple(
-            {(m.scope, m.name, m.metric, m.month): m.value for m in compute_projection_metrics(one)}
-            for one in projected
-        )
+        found = tuple(map(index_metrics, projected))
         outcomes[alternative.name] = Outcome(projected, found)
     return Town(scenario, outcomes, tuple(seen) if alone else ())
+
+
+def index_metrics(projection: Projection) -> dict[tuple[str, str, str, int], float]:
+    """Return a projection's metrics, with the NPV only if the market has enough months for it."""
+    if len(projection.months) >= NPV_MONTHS:
+        rows = compute_projection_metrics(projection)
+    else:
+        rows = [*list_metrics_of_horizon(projection), *list_yearly_money(projection)]
+    return {(row.scope, row.name, row.metric, row.month): row.value for row in rows}
 
 
 def assert_share(count: float, total: float, share: float) -> None:

@@ -4,6 +4,7 @@ import warnings
 from typing import NamedTuple
 
 import journeysim
+from journeysim.teach.npv_need import omit_npv
 
 BANK = {"journey": "Bank", "currency": "EUR", "margin_per_year": 300}
 
@@ -20,16 +21,19 @@ class Finding(NamedTuple):
         return self.low <= figure <= self.high
 
 
-def simulate(journey, variants, seed, *, replications=2, period=None, steps=False, **settings):
-    """Run a map as "Today" beside its variants, which apply only during ``period`` if there is one."""
+def simulate(journey, variants, seed, *, replications=2, period=None, steps=False, npv=False, **settings):
+    """Run a map as "Today" beside its variants, which apply only during ``period`` if there is one.
+
+    Without ``npv``, a market is run as for a lesson, which needs only the reported months.
+    """
     timing = {"period": period} if period else {}
     options = {name: {"set": changes, **timing} for name, changes in variants.items()}
-    scenario = {"scenario": "Laws", "journey": journey, "options": {"Today": {}} | options, **settings}
+    data = {"scenario": "Laws", "journey": journey, "options": {"Today": {}} | options, **settings}
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", UserWarning)
-        return journeysim.run(
-            scenario, replications=replications, seed=seed, jobs=1, progress=None, steps=steps, reuse=False
-        )
+        scenario = journeysim.load_scenario(data, replications=replications, seed=seed)
+        scenario = scenario if npv else omit_npv(scenario)
+        return journeysim.run(scenario, jobs=1, progress=None, steps=steps, reuse=False)
 
 
 def simulate_market(

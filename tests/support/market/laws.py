@@ -4,10 +4,9 @@ Each family draws one map and returns its findings by law and variant. Unless a 
 is the number of customers gained per 1,000 in a year, of whom about 100 leave.
 """
 
-import warnings
 from math import hypot, inf, log1p
 
-import journeysim
+from tests.support.market.findings import simulate
 
 CHURN = 0.1
 SAME, NO_GAIN = (-4, 4), (-inf, 4)
@@ -63,18 +62,15 @@ def burden(days, repeats):
 
 def compare(journey, variants, seed, behaviour=(), replications=2):
     """Return the run of a map with its variants, and the customers that each gains."""
-    scenario = {
-        "scenario": "Laws",
-        "journey": {"journey": "Random", "currency": "EUR", "margin_per_year": 300, **journey},
-        "behaviour": {"set": {"churn.annual_rate": CHURN, **dict(behaviour)}},
-        "market": {"customers": 1000, "months": 12},
-        "options": {"Today": {}} | {name: {"set": changes} for name, changes in variants.items()},
-    }
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore", UserWarning)
-        run = journeysim.run(
-            scenario, replications=replications, seed=seed, jobs=1, progress=None, steps=False, reuse=False
-        )
+    run = simulate(
+        {"journey": "Random", "currency": "EUR", "margin_per_year": 300, **journey},
+        variants,
+        seed,
+        replications=replications,
+        start_date="2027-01-04",  # as when the manual's figures were measured
+        behaviour={"set": {"churn.annual_rate": CHURN, **dict(behaviour)}},
+        market={"customers": 1000, "months": 12},
+    )
     return run, {name: run[name]["customers_end"] - run["Today"]["customers_end"] for name in variants}
 
 

@@ -84,7 +84,7 @@ VILLAGES = {
 def add_teller(seed, churn, beside="nothing", customers=1500):
     """Return the customers and the NPV that an unpaid second teller gains."""
     variants = {"teller": {"staff.tellers.count": 2}}
-    run = simulate_market(VILLAGES[beside], variants, seed, CHURNS[churn], customers=customers)
+    run = simulate_market(VILLAGES[beside], variants, seed, CHURNS[churn], customers=customers, npv=True)
     return {"gain": gain(run, "teller"), "NPV": gain(run, "teller", "npv_3_years")}
 
 

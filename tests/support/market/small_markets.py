@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from journeysim.answer.finished_run import Run, run
 from journeysim.branch.sampling.catchment import DrawCache
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled.market_loops import BankAttraction
@@ -23,6 +24,7 @@ from journeysim.market.settings import Market, ScoreDistribution
 from journeysim.market.word_of_mouth import audience_size_cdf
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import Scenario
+from journeysim.teach.npv_need import omit_npv
 from journeysim.utils.files import to_yaml
 from journeysim.utils.units import FloatArray, IntArray
 from tests.support.branch.days import changed
@@ -97,6 +99,14 @@ def make_scenario(
         "options": options or {"Today": {}},
     }
     return parse_scenario(to_yaml(data | head), "scenario.yaml", folder)
+
+
+def run_months(scenario: Scenario, **arguments: Any) -> Run:
+    """Run only the reported months, as a lesson does, for a test that reads no money.
+
+    A small market costs the same for each month almost whatever its size, so this is the way to save time.
+    """
+    return run(omit_npv(scenario), **{"jobs": 1, "steps": False, "progress": None, **arguments})
 
 
 def scored_market(

@@ -6,6 +6,7 @@ import warnings
 
 import journeysim
 from journeysim.errors import InputWarning
+from journeysim.teach.npv_need import omit_npv
 
 BRANCH = {
     "journey": "Small branch",
@@ -46,3 +47,8 @@ def simulate(scenario, **arguments):
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", InputWarning)
         return journeysim.run(scenario, **{"jobs": 1, "progress": None, "steps": False, **arguments})
+
+
+def simulate_months(scenario, **arguments):
+    """Run only the reported months, for a test that reads no money."""
+    return simulate(omit_npv(scenario), **arguments)

@@ -3,6 +3,7 @@
 import pytest
 import yaml
 from tests.support.market.laws import fixed, later, points
+from tests.support.market.small_markets import run_months
 
 import journeysim
 
@@ -25,7 +26,7 @@ ALL_COMPLAIN = {"set": {"complaints.complain": 1, "complaints.media": 0, "compla
 def run(options=None, **scenario):
     market = {"market": {"customers": 600, "months": 6}, "options": {"Today": {}} | (options or {})}
     scenario = {"scenario": "Loan", "journey": LOAN, **market, **scenario}
-    return journeysim.run(scenario, replications=1, jobs=1, progress=None, steps=False)
+    return run_months(journeysim.load_scenario(scenario), replications=1)
 
 
 @pytest.mark.slow

@@ -67,6 +67,7 @@ def prepare_simulation(metric, months, seeds, behaviour=()):
     scenario = make_scenario(
         {"Today": {}, "Option": {"set": {"staff.tellers.count": 1}}},
         {"months": months},
+        start_date="2027-01-04",
         set={"behaviour.churn.annual_rate": 0.6, **dict(behaviour)},
     )
     options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]

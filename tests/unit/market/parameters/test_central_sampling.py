@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
+from tests.support.market.small_markets import run_months
 
 import journeysim
 from journeysim.market.parameters.presets import PRESETS, list_parameters
@@ -79,7 +80,7 @@ def test_gain_is_near_the_sampled_gain_unlike_that_of_none():
     gains = {}
     for method, replications in (("spread", HYPERCUBE_SIZE), ("central", 3), ("none", 3)):
         scenario = load_office({"parameter_sampling": method, "market.months": 6, "margin_per_year": 0})
-        run = journeysim.run(scenario, replications=replications, jobs=1, progress=None, steps=False)
+        run = run_months(scenario, replications=replications)
         gains[method] = run["Training"]["customers_end"] - run["Today"]["customers_end"]
     assert gains["central"] == pytest.approx(gains["spread"], rel=0.2)
     assert gains["none"] > 1.5 * gains["spread"]

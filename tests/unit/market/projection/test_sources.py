@@ -1,12 +1,17 @@
 """Where stories, complaints and new customers come from, and what complaints cost."""
 
 import json
-import math
 
 import numpy as np
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.support.market.small_markets import behaviour_with, make_scenario, make_state, make_visits
+from tests.support.market.small_markets import (
+    behaviour_with,
+    make_scenario,
+    make_state,
+    make_visits,
+    run_months,
+)
 
 import journeysim
 from journeysim.answer.estimates.scorecard import Scorecard
@@ -25,7 +30,7 @@ DAYS = {"constant": "1 day"}
 
 
 def simulate(options=None, market=None, plan=None, **head):
-    return journeysim.run(make_scenario(options, market, plan, **head), jobs=1, progress=None)
+    return run_months(make_scenario(options, market, plan, **head))
 
 
 def by(option, scope, metric):
@@ -50,7 +55,8 @@ def costly():
         "Dearer": {"set": {"market.cost_per_complaint": 1100}},
         "Nobody complains": {"set": {"market.complaint_factor": 0}},
     }
-    return simulate(options, {"months": 36, "cost_per_complaint": 100})
+    scenario = make_scenario(options, {"months": 36, "cost_per_complaint": 100})
+    return journeysim.run(scenario, jobs=1, progress=None)
 
 
 @pytest.mark.slow
@@ -171,13 +177,6 @@ def test_the_cost_of_complaints_is_discounted_into_the_npv(costly):
     assert nobody.metrics["complaints"].mean == nobody.metrics["complaint_cost_3_years"].mean == 0
     assert "Complaints add" in explain_npv(Scorecard(costly), dearer)
     assert "Savings on complaints" in explain_npv(Scorecard(costly), nobody)
-
-
-@pytest.mark.slow
-def test_the_extrapolated_cost_of_complaints_is_close_to_the_simulated_one(costly):
-    short = simulate(market={"months": 12, "cost_per_complaint": 100})
-    costs = [run.baseline.metrics["complaint_cost_3_years"].mean for run in (short, costly)]
-    assert math.isclose(*costs, rel_tol=0.2)
 
 
 def test_a_new_complaint_rate_stays_in_force_after_the_simulated_months():

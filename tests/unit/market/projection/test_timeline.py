@@ -66,8 +66,8 @@ def test_open_days_exclude_closures_and_days_without_arrivals():
     market = small(months=1, closed=frozenset({date(2027, 1, 11), date(2027, 1, 13)}))
     timeline = Timeline.of(market, 0)
     open_days = timeline.open_days(market.banks[OURS].branches[0], 0)
-    assert [day.date.day for day in open_days] == [4, 5, 12, 18, 19, 25, 26, 1, 2]
-    assert [day.number for day in open_days[:3]] == [0, 1, 8]
+    assert [day.date.day for day in open_days] == [4, 5, 12, 18, 19, 25, 26]
+    assert [day.number for day in open_days[:3]] == [3, 4, 11]
 
 
 def test_period_includes_both_end_dates():

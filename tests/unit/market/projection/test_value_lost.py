@@ -47,5 +47,5 @@ def test_parts_make_the_total():
     for scope in ("segment", "reason"):
         names = [name for name, metrics in card.baseline.by(scope).items() if "lost" in metrics]
         assert sum(read(card, "value_lost", scope, name) for name in names) == pytest.approx(total)
-    assert 2 * sum(read(card, "value_lost", month=month) for month in range(1, 7)) == pytest.approx(total)
+    assert sum(read(card, "value_lost", month=month) for month in range(1, 7)) == pytest.approx(total)
     assert total == pytest.approx(read(card, "lost") * read(card, "customer_lifetime_value"), rel=0.1)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from polars.testing import assert_frame_equal
-from tests.support.market.small_town import simulate, town
+from tests.support.market.small_town import simulate, simulate_months, town
 
 import journeysim
 from journeysim import Exposures, MarketRules
@@ -49,13 +49,15 @@ def value(run, metric, option="Today", **where):
 def test_rules_that_restate_the_built_in_ones_change_nothing(name, rule):
     scenario = town(settings={"parameter_sampling": "spread"})
     assert_frame_equal(
-        simulate(scenario, rules=with_rule(name, rule)).metrics, simulate(scenario).metrics, check_exact=True
+        simulate_months(scenario, rules=with_rule(name, rule)).metrics,
+        simulate_months(scenario).metrics,
+        check_exact=True,
     )
 
 
 @pytest.mark.slow
 def test_options_share_random_numbers_and_have_their_own_memory():
-    run, plain = simulate(town(TWINS), rules=Sceptics()), simulate(town())
+    run, plain = simulate_months(town(TWINS), rules=Sceptics()), simulate_months(town())
     for metric in ("told_bad", "heard_mean", "customers_end"):
         assert value(run, metric) == value(run, metric, "Twin")
     assert 0.3 < value(run, "told_good") / value(plain, "told_good") < 0.65
@@ -65,7 +67,7 @@ def test_options_share_random_numbers_and_have_their_own_memory():
 @pytest.mark.parametrize("hazard", [0, 1e-5, 0.3, 2])
 def test_a_custom_hazard_is_neither_rescaled_nor_bounded(hazard):
     changes = {"behaviour.churn.died": 0, "behaviour.churn.moved": 0, "behaviour.churn.annual_rate": 0.1}
-    run = simulate(town(settings={"set": changes}), rules=with_rule("churn_hazard", lambda _: hazard))
+    run = simulate_months(town(settings={"set": changes}), rules=with_rule("churn_hazard", lambda _: hazard))
     assert 1 - value(run, "retained_fraction") == pytest.approx(
         -np.expm1(-hazard * 3 / 12), rel=1e-3, abs=1e-12
     )
@@ -73,13 +75,13 @@ def test_a_custom_hazard_is_neither_rescaled_nor_bounded(hazard):
 
 @pytest.mark.slow
 def test_the_baseline_stays_steady_under_a_high_custom_hazard():
-    run = simulate(town(customers=700, months=12), rules=with_rule("churn_hazard", lambda _: 0.6))
+    run = simulate_months(town(customers=700, months=12), rules=with_rule("churn_hazard", lambda _: 0.6))
     assert value(run, "customers_end") == pytest.approx(700, rel=0.05)
 
 
 @pytest.mark.slow
 def test_a_custom_model_replaces_the_model_none():
-    run = simulate(town(word_of_mouth={"model": "none"}), rules=Sceptics())
+    run = simulate_months(town(word_of_mouth={"model": "none"}), rules=Sceptics())
     assert value(run, "told_good") > 0
 
 
@@ -90,7 +92,7 @@ def test_retold_stories_come_back_next_month():
         told = month.first_hand()
         return Exposures(told.story, told.recipient, retells=month.stories.depth[told.story] == 0)
 
-    assert simulate(town(), rules=with_rule("spread", spread)).stories["depth"].max() == 2
+    assert simulate_months(town(), rules=with_rule("spread", spread)).stories["depth"].max() == 2
 
 
 @pytest.mark.parametrize(
@@ -110,13 +112,13 @@ def test_retold_stories_come_back_next_month():
 )
 def test_invalid_results_are_rejected(name, result, message):
     with pytest.raises(RuleError, match=message):
-        simulate(town(), rules=with_rule(name, lambda _: result))
+        simulate_months(town(), rules=with_rule(name, lambda _: result))
 
 
 @pytest.mark.parametrize("array", [lambda month: month.people.heard, lambda month: month.network.tie])
 def test_a_model_cannot_write_to_the_market(array):
     with pytest.raises(ValueError, match="read-only"):
-        simulate(town(), rules=with_rule("spread", lambda month: array(month).fill(0)))
+        simulate_months(town(), rules=with_rule("spread", lambda month: array(month).fill(0)))
 
 
 def test_misspelt_rules_and_rules_without_a_market_are_rejected():
@@ -142,5 +144,5 @@ def test_worker_processes_give_the_same_results():
         def churn_hazard(self, customers):
             return super().churn_hazard(customers) + share
 
-    parallel, serial = (simulate(scenario, rules=Local(), jobs=jobs).metrics for jobs in (2, 1))
+    parallel, serial = (simulate_months(scenario, rules=Local(), jobs=jobs).metrics for jobs in (2, 1))
     assert_frame_equal(parallel, serial, check_exact=True)

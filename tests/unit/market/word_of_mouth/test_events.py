@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 from tests.support.market.small_markets import make_state
-from tests.support.market.small_town import simulate, town
+from tests.support.market.small_town import simulate, simulate_months, town
 
 import journeysim
 from journeysim.answer.recommendation import collect_answer_notes
@@ -48,7 +48,7 @@ class Gossip(journeysim.MarketRules):
 def test_a_grave_event_loses_customers_under_its_own_reason(model):
     options = {"Today": {}, "Mild": leak(reach=400), "Grave": leak(reach=400, severity=1)}
     scenario = town(options, word_of_mouth={"model": model.replace("custom", "none")})
-    run = simulate(scenario, rules=Gossip() if model == "custom" else None)
+    run = simulate_months(scenario, rules=Gossip() if model == "custom" else None)
     extra = read(run, "Grave", "lost") - read(run, "Mild", "lost")
     assert extra > 0.01 * 140
     assert read(run, "Grave", "lost", "reason", "bad_news") == pytest.approx(extra, rel=0.3)
@@ -66,7 +66,7 @@ def test_the_share_of_switchers_due_to_news_follows_from_the_shock_alone(effect)
     settings = {
         "set": {"behaviour.churn.satisfaction_effect": effect, "behaviour.churn.pull_if_satisfied": 0}
     }
-    run = simulate(town({"Today": {}, "Grave": leak(reach=400, severity=0.2)}, settings=settings))
+    run = simulate_months(town({"Today": {}, "Grave": leak(reach=400, severity=0.2)}, settings=settings))
     first = run.months.filter(month=1)
     lost = dict(first.filter(option="Grave", scope="reason", metric="lost").select("name", "value").rows())
     switchers = sum(lost.values()) - lost["died"] - lost["moved"]
@@ -85,7 +85,7 @@ def test_retold_news_shocks_later_listeners_and_good_or_rival_news_loses_nobody(
         "Rival": leak(reach=400, severity=1, bank="Rival A"),
         "Good": leak(reach=400, severity=1, story="good"),
     }
-    run = simulate(town(options))
+    run = simulate_months(town(options))
     news = {name: read(run, name, "lost", "reason", "bad_news") for name in list(options)[1:]}
     assert news["Rival"] == news["Good"] == 0 < 3 * news["Seen"] < news["Retold"]
     for name in ("Rival", "Good"):
@@ -111,7 +111,7 @@ def test_news_starts_at_the_listed_or_best_connected_nodes(name):
         "Listed": leak(first_viewers=[*chosen, chosen[0]], reach=50),
         "Hubs": leak(first_viewers="best_connected", reach=2),
     }
-    run = simulate(town({"Today": {}, **options}, customers=None, network=network))
+    run = simulate_months(town({"Today": {}, **options}, customers=None, network=network))
     assert list_viewers(run, "Listed") == sorted(chosen)
     assert list_viewers(run, "Hubs") == sorted([name(9), name(30)])
 
@@ -123,7 +123,7 @@ def test_news_starts_in_a_segment_or_at_numbered_people():
         "All": leak(first_viewers="young", reach=400),
         "Listed": leak(first_viewers=[399, 0]),
     }
-    run = simulate(town({"Today": {}, **options}))
+    run = simulate_months(town({"Today": {}, **options}))
     some, everybody = set(list_viewers(run, "Some")), set(list_viewers(run, "All"))
     assert len(some) == 30
     assert some < everybody

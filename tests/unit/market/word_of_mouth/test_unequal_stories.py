@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 from tests.support.market.small_markets import behaviour_with, make_visits
-from tests.support.market.small_town import VIDEO, simulate, town
+from tests.support.market.small_town import VIDEO, simulate_months, town
 
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.satisfaction import Visits
@@ -51,7 +51,7 @@ def test_visits_without_importance_count_as_1_when_merged():
 def test_an_option_changes_how_much_our_customers_tell(model):
     quiet = {f"segments.{name}.talkativeness": 0 for name in ("young", "old")}
     options = {"Today": {}, "Important": {"needs.cash.importance": 3}, "Quiet": quiet}
-    run = simulate(town(options, word_of_mouth={"model": model}))
+    run = simulate_months(town(options, word_of_mouth={"model": model}))
     told = dict(run.metrics.filter(month=0, scope="all", metric="told_bad").select("option", "value").rows())
     assert told["Quiet"] == 0 < 2 * told["Today"] < told["Important"]
 
@@ -59,7 +59,7 @@ def test_an_option_changes_how_much_our_customers_tell(model):
 @pytest.mark.slow
 def test_a_silent_segment_tells_and_retells_nothing_at_any_bank():
     settings = {"set": {"segments.old.talkativeness": 0, "segments.young.talkativeness": 0}}
-    run = simulate(town({"Today": {}, "Video": VIDEO}, settings=settings))
+    run = simulate_months(town({"Today": {}, "Video": VIDEO}, settings=settings))
     assert run.stories["sender"].unique().to_list() == [None]
 
 
@@ -67,5 +67,5 @@ def test_a_silent_segment_tells_and_retells_nothing_at_any_bank():
 @pytest.mark.parametrize("score", [{}, {"score": {"mean": 0, "sd": 0.5}}])
 def test_a_need_is_as_important_at_a_rival_without_a_map(score):
     rivals = {"Rival": {"share": 0.65, **score}}
-    run = simulate(town(settings={"set": {"needs.cash.importance": 0}}, rivals=rivals))
+    run = simulate_months(town(settings={"set": {"needs.cash.importance": 0}}, rivals=rivals))
     assert run.stories["sender"].is_null().all()
