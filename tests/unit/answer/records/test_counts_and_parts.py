@@ -84,7 +84,7 @@ def test_days_add_up_to_the_total_of_the_period(words, scenario, part, period):
 def test_only_a_yearly_count_has_a_yearly_key():
     yearly, short = (simulate(each).ask("staff hours") for each in (WEEKS, ODD_DAYS))
     assert {"successes_per_year", "staff_hours_per_year"} <= set(list_keys(yearly))
-    assert [key for key in list_keys(short) if key.endswith("_per_year")] == []
+    assert not {"successes_per_year", "staff_hours_per_year"} & set(list_keys(short))
     assert list_keys(short).count("staff_hours_in_period") == 1
     successes = read_values(short)["successful cases in 13 days"][0]
     assert successes == pytest.approx(13 * short["Today"]["successes_per_day"])

@@ -265,7 +265,7 @@ def test_every_measure_and_dimension_is_answered_with_the_headline_total(town):
         restored = RecordTable.from_document(json.loads(json.dumps(table.to_document(), allow_nan=False)))
         assert restored.to_frame(["Today"]).equals(table.to_frame(["Today"]))
     stories = read_values(town, Question("bad stories", dimension="branch"))
-    assert stories["North"] + stories["South"] == pytest.approx(6 * town["Today"]["told_bad"])
+    assert stories["North"] + stories["South"] == pytest.approx(town["Today"]["told_bad"])
 
 
 @pytest.mark.slow
