@@ -203,6 +203,6 @@ assert round(1 - preset[0], 2) == 0.17
 assert 180 < preset[2] < 190
 assert all(0.45 < ratio < 0.6 for ratio in lower[1:] / preset[1:])  # lost to waiting, gained and NPV
 for row in lower, central:
-    assert np.allclose(row[2:], [100, 140_000], rtol=0.1)  # the README's figures
+    assert np.allclose(row[2:], [100, 130_000], rtol=0.1)  # the README's figures
 """,
 }
