@@ -61,7 +61,7 @@ def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
         return None
     title = _("Roster: {option}").format(option=chosen[0].name)
     if chosen[0].journey.people:
-        return _build_named_roster(title, build_roster_week(chosen[0].journey, chosen[0].days[0].date))
+        return _build_named_roster(title, build_roster_week(chosen[0].journey, _find_shown_week(chosen[0])))
     rows = [
         (name, tuple(tuple(_format_duty(duty) for duty in duties[name]) for duties in week.values()))
         for name in next(iter(week.values()), {})
@@ -73,6 +73,14 @@ def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
         for key in week
     )
     return WallRoster(title, days, tuple(row for row in rows if any(row[1])))
+
+
+def _find_shown_week(option: Option) -> date:
+    """Return the first simulated day or, in a year that begins on any weekday, the first Monday."""
+    first = option.days[0].date
+    if option.market is None and not option.simulates_year:
+        return first
+    return first + timedelta(days=-first.weekday() % 7)
 
 
 def _build_named_roster(title: str, week: RosterWeek) -> WallRoster:
@@ -125,7 +133,9 @@ def build_roster_table(option: Option) -> pl.DataFrame:
     journey = option.journey
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
     rows = []
-    for day in add_closed_workdays(journey, (day.date for day in option.days if day.number < _ROSTER_DAYS)):
+    # A map repeats a table of four weeks, which would move a year's pay days and holidays.
+    dates = (day.date for day in option.days if option.simulates_year or day.number < _ROSTER_DAYS)
+    for day in add_closed_workdays(journey, dates):
         hours = journey.hours_on(day)
         rosters = {name: journey.roster_on(name, day) for name in people}
         opens, closes = (hours.open_min, hours.close_min) if hours else (0, 0)

@@ -98,14 +98,15 @@ def test_exported_roster_round_trips_through_a_map(finished):
 
 
 @pytest.mark.slow
-def test_named_employees_have_their_own_rows(tmp_path):
+@pytest.mark.parametrize("length", [{"days": 5}, {"closed": ["2027-07-01"]}], ids=["week", "year"])
+def test_named_employees_have_their_own_rows(tmp_path, length):
     shift = "{people: 2, on: mon-fri, hours: 09:00-17:00, break: 1 h, between: 12:00-14:00}"
     names = MAP.replace(shift, shift.replace("2", "[Anna, Ben]", 1))
     (tmp_path / "map.yaml").write_text(
         names.replace("    shifts:", "    people: {Anna: 40, Ben: 40}\n    shifts:", 1)
     )
     options = {"Today": {}, "Ben comes late": {"staff.tellers.shifts.day.hours": "10:00-17:00"}}
-    finished = run(what_if(tmp_path / "map.yaml", options, replications=2, days=5), jobs=1, progress=None)
+    finished = run(what_if(tmp_path / "map.yaml", options, replications=2, **length), jobs=1, progress=None)
     roster = build_wall_roster(finished, None)
     assert roster.days[0] == "Mon 4"
     book = load_workbook(write_workbook(finished, tmp_path / "a.xlsx"))
