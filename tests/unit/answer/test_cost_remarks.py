@@ -25,11 +25,11 @@ def suggest_cost_line(option: dict[str, Any], market: dict[str, Any] | None = No
 @pytest.mark.parametrize(
     ("changes", "hours"),
     [
-        # The year from 4 January 2027 has 12 first Tuesdays, 52 Tuesdays and 53 Mondays.
+        # 2027 has 12 first Tuesdays, 52 Tuesdays and 52 Mondays.
         ({"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}, 12),
         ({"hours": {"every day": "09:00-11:00", "tue": "09:00-09:30, 10:30-11:00"}}, 52),
         ({"hours": {"every day": "09:00-11:00", "tue": "closed"}}, 104),
-        ({"arrivals.volume_factor": 0}, 210),
+        ({"arrivals.volume_factor": 0}, 208),
     ],
 )
 def test_suggested_cost_covers_every_closed_hour(
@@ -52,10 +52,10 @@ def test_suggested_cost_includes_existing_option_cost():
 def test_staff_moved_to_another_branch_are_paid_there():
     branches = {"branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     closed = {"branches.Station.arrivals.volume_factor": 0}
-    assert suggest_cost_line({"set": closed}, branches) == f"cost_per_year: {210 * 2 * 60}"
+    assert suggest_cost_line({"set": closed}, branches) == f"cost_per_year: {208 * 2 * 60}"
     assert (
         suggest_cost_line({"set": closed | {"branches.Centre.staff.tellers.count": 3}}, branches)
-        == "cost_per_year: 12600"
+        == "cost_per_year: 12480"
     )
     assert suggest_cost_line({"set": closed | {"branches.Centre.staff.tellers.count": 4}}, branches) == ""
 

@@ -45,7 +45,11 @@ SOONER = {"touchpoints.apply.next.after": "1 day"}
 FEWER_LOSSES = {"touchpoints.collect.next.refuse.probability": 0.1}
 KINDER = {"outcomes.declined.score": 0.3}
 FORMER = {"behaviour.effort.time": 0, "behaviour.waiting.late": 0}
-MARKET = {"market": {"customers": 2000, "months": 3}}
+MARKET = {
+    "market": {"customers": 500, "months": 3},
+    "set": {"hours": {"mon": "09:00-17:00"}},
+    "replications": 2,
+}
 UNSCORED = 'The outcome "declined" does not lower satisfaction, because it has no score.'
 
 

@@ -115,16 +115,16 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "nothing_fits": gettext_noop(
         "No helpful change fits a budget of {budget} a year. The cheapest helpful change is {change}, "
-        "at {cost} a year."
+        "at {cost}."
     ),
-    "spend": gettext_noop("Spend {amount} a year on {what}"),
+    "spend": gettext_noop("Spend {amount} on {what}"),
     "spend_nothing": gettext_noop("{what}, at no extra cost"),
     "unconfirmed": gettext_noop(
         "Do not spend the budget: new simulations did not confirm the best candidate, {what}"
     ),
     "more_served_in_time": gettext_noop(
         "{spent}: the share of customers served within {target} goes from {before} to {share}. That is {n} "
-        "more customers a year{interval}"
+        "more customers {period}{interval}"
     ),
     "count_interval": gettext_noop(" (95% confidence interval {low} to {high})"),
     # A roster

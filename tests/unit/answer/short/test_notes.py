@@ -80,7 +80,7 @@ def test_wages_for_a_closure_are_not_asked_for_again_after_a_round_sum():
     ("question", "reason"),
     [
         ("net gain", "That figure needs outcomes with a value."),
-        ("one-off cost", "No option has a cost_once that differs from the baseline's."),
+        ("one-off cost", "No option has a cost_once, or a change with a cost that ends."),
     ],
 )
 def test_an_unanswered_question_does_not_ask_for_costs_that_are_entered(question, reason):

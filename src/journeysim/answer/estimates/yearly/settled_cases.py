@@ -56,7 +56,8 @@ def settle_open_cases(
     Staff hours and the costs of steps are not adjusted.
     """
     added = defaultdict[MetricKey, list[FloatArray]](list)
-    months = option.market.months if option.market else math.nan  # only a market has a yearly net value
+    # Only a market has a yearly net value, which is that of whole years.
+    months = option.market.months_of_whole_years if option.market else math.nan
     days = count_metric_days(option, baseline) * MONTHS_PER_YEAR / months
     for need, cases in _count_open_cases(values, option.journey, overloaded_steps).items():
         successes = cases * read_need(values, need, LATER_SUCCESS_RATE)

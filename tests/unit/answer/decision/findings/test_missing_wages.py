@@ -49,7 +49,8 @@ def test_check_warns_only_of_people_for_whom_nothing_pays(option, wage, count):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "settings", [{}, {"market": {"customers": 3000, "months": 1}, "parameter_sampling": "central"}]
+    "settings",
+    [{}, {"market": {"customers": 3000, "months": 1, "warm_up_months": 1}, "parameter_sampling": "central"}],
 )
 def test_saving_is_qualified_by_the_missing_wages(settings):
     run = simulate({"Swap": SWAP}, **settings)

@@ -31,7 +31,8 @@ scenario: Checks
 journey:
   journey: Loan
   currency: EUR
-  arrivals: 8 per day
+  hours: {mon: 09:00-17:00}
+  arrivals: 40 per day
   margin_per_year: 200
   staff:
     checkers: {count: 3, cost_per_hour: 40}
@@ -59,7 +60,7 @@ options:
   Unpaid: {set: {staff.porters.cost_per_hour: 0, touchpoints.post.service_time.constant: 3 min}}
   More staff: {set: {staff.clerks.count: 4}}
 """.replace("CHECK", "touchpoints.check.service_time.constant")
-HOURS_PER_MIN = 8 * 5 * 365.25 / 7 / 60
+HOURS_PER_MIN = 40 * 365.25 / 7 / 60
 """The hours a year that one minute of work on each case adds up to."""
 
 
@@ -70,17 +71,16 @@ def simulate(setting):
         text = SCENARIO.replace("END", "[{to: leave, outcome: paid}]")
         text = text.replace("STEP", "lane: back, without_customer: true")
         text = text.replace("  staff:", "  outcomes: {paid: {kind: success}}\n  staff:")
-    span = "market: {customers: 600, months: 2, warm_up_months: 1}" if "market" in setting else "days: 15"
-    scenario = parse_scenario(
-        f"{text}{span}\nparameter_sampling: none" if "market" in setting else text + span
-    )
+    if "market" in setting:
+        text += "market: {customers: 600, warm_up_months: 1}\nparameter_sampling: none"
+    scenario = parse_scenario(text)
     return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
 
 
 @pytest.fixture(
     params=[
         "visits",
-        "outcomes",
+        pytest.param("outcomes", marks=pytest.mark.slow),
         pytest.param("market", marks=pytest.mark.slow),
         pytest.param("market and outcomes", marks=pytest.mark.slow),
     ]
@@ -111,7 +111,7 @@ def approx(expected):
 def test_answer_names_the_step_with_its_volume_and_hours(compare):
     facts = index_facts(decide(compare("Free")).reasons)["step_changes_most"]
     assert facts["name"] == "check"
-    assert facts["volume"].facts["n"] == approx((8, 8))
+    assert facts["volume"].facts["n"] == approx((40, 40))
     assert facts["hours"] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
 
 
@@ -285,7 +285,10 @@ def test_only_time_saved_on_the_remaining_customers_is_freed(faster):
     card, option = compare_at_desk(WAIT | faster)
     (tellers,) = (each for each in card.get_workloads(option) if each.name == "tellers")
     freed = find_freed_time(card, option)
-    assert (freed.groups, freed.hours) == (("tellers",), pytest.approx(tellers.hours.after))
+    assert (freed.groups, freed.hours) == (
+        ("tellers",),
+        pytest.approx(tellers.hours.after * freed.period.years),
+    )
 
 
 @pytest.mark.parametrize("replications", [1, 2])
@@ -308,7 +311,7 @@ def test_wage_entered_at_another_branch_values_the_freed_time():
     card, option = compare_at_desk(
         {"touchpoints.counter.service_time.constant": "3 min"},
         market={"months": 1, "warm_up_months": 1, "branches": branches},
-        set={"branches.A.staff.tellers.cost_per_hour": 0},
+        set={"branches.A.staff.tellers.cost_per_hour": 0, "hours": {"mon": "09:00-17:00"}},
     )
     freed = find_freed_time(card, option)
     assert freed.value == approx(30 * freed.hours)

@@ -1,4 +1,4 @@
-"""A replayed log stands for the calendar's year, and the answer says when its days cannot."""
+"""A replayed log gives the money of its own days."""
 
 from __future__ import annotations
 
@@ -8,8 +8,6 @@ import pytest
 
 import journeysim
 from journeysim.scenario.calendar.year_length import count_open_days_per_year
-from journeysim.scenario.calendar.typical_days import has_untypical_days
-from journeysim.scenario.calendar.year import count_changed_days
 from journeysim.scenario.loading.scenario_loader import load_scenario
 
 TWO_WEEKS = [4, 5, 6, 7, 8, 11, 12, 13, 14, 15]
@@ -43,51 +41,34 @@ def test_a_gap_in_the_log_does_not_recur_all_year(tmp_path, days, closed, expect
     assert round(count_open_days_per_year(load(tmp_path, days, closed=closed).baseline_option)) == expected
 
 
-def read_cost(scenario):
+def read_costs(scenario):
     rows = journeysim.run(scenario, jobs=1).recommendation["rows"]
-    costs = (row["cells"][-1] for row in rows if row["metric"] == "extra_cost_per_year")
-    return next(costs, {}).get("value")
+    return {row["label"]: row["cells"][-1]["value"] for row in rows if row["link"] == "money"}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("days", "more", "shifts"),
+    ("days", "more", "label", "shifts"),
     [
-        ([*TWO_WEEKS, 18], {"mon": 1}, 52.2),
-        ([*TWO_WEEKS, 18], {"mon": 3, "fri": 1}, 4 * 52.2),
-        ([*TWO_WEEKS, 18], {"mon-fri": 1}, 261),
-        (TWO_WEEKS[:3], {"mon": 1}, 52.2),
-        (TWO_WEEKS[1:4], {"fri": 1}, 52.2),
-        (TWO_WEEKS, {"2027-06-01..2027-06-02": 1}, 2),
-        (TWO_WEEKS, {"2027-01-12": 1}, 1),
-        (TWO_WEEKS, {"2027-01-14..2027-01-20": 1}, 5),
+        ([*TWO_WEEKS, 18], {"mon": 1}, "extra cost in 11 days", 3),
+        ([*TWO_WEEKS, 18], {"mon": 3, "fri": 1}, "extra cost in 11 days", 11),
+        (TWO_WEEKS[:3], {"mon-fri": 1}, "extra cost in 3 days", 3),
+        (TWO_WEEKS, {"2027-01-12": 1}, "one-off cost", 1),
+        (TWO_WEEKS, {"2027-01-14..2027-01-20": 1}, "extra cost in 10 days", 2),
     ],
 )
-def test_an_option_costs_its_shifts_in_the_year(tmp_path, days, more, shifts):
-    scenario = load(tmp_path, days, {"staff.tellers.more": more})
-    assert read_cost(scenario) == pytest.approx(shifts * 4 * 30, rel=0.01)
-    assert not has_untypical_days(scenario)
+def test_an_option_costs_its_shifts_on_the_recorded_days(tmp_path, days, more, label, shifts):
+    assert read_costs(load(tmp_path, days, {"staff.tellers.more": more})) == {label: shifts * 4 * 30}
 
 
 @pytest.mark.slow
-def test_closing_on_days_that_the_log_lacks_has_no_figure(tmp_path):
-    assert read_cost(load(tmp_path, TWO_WEEKS[1:4], {"hours.fri": "closed"})) is None
-
-
-@pytest.mark.parametrize(("days", "in_year", "in_run"), [("mon", 52, 2), ("2027-01-04", 1, 1)])
-def test_the_first_recorded_day_is_weighted_like_any_other(tmp_path, days, in_year, in_run):
-    scenario = load(tmp_path, [4, 4, 5, 6, 7, 8, 11], {"staff.tellers.more": {days: 1}})
-    assert count_changed_days(*scenario.options[::-1]) == (in_year, in_run)
-
-
-@pytest.mark.parametrize(("mondays", "is_untypical"), [([4, 11], True), ([4], False)])
-def test_a_lasting_change_is_qualified_if_the_log_has_too_many_busy_days(tmp_path, mondays, is_untypical):
-    assert has_untypical_days(load(tmp_path, sorted(3 * mondays + [5, 6, 7, 8]))) is is_untypical
-
-
-@pytest.mark.slow
-def test_the_answer_admits_a_part_week_beside_a_lasting_change(tmp_path):
-    change = {"staff.tellers.more": {"mon": 1}, "touchpoints.counter.service_time": "4 min"}
-    answer = " ".join(str(journeysim.run(load(tmp_path, [*TWO_WEEKS, 18], change), jobs=1)).split())
-    assert "The log has too many or too few of the busy days or of those on which" in answer
-    assert "write days:" not in answer
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"hours.fri": "closed"},
+        {"staff.tellers.more": {"fri": 1}},
+        {"staff.tellers.more": {"2027-06-01..2027-06-02": 1}},
+    ],
+)
+def test_a_change_on_days_that_the_log_lacks_has_no_figure(tmp_path, change):
+    assert set(read_costs(load(tmp_path, TWO_WEEKS[1:4], change)).values()) <= {None}
