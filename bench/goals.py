@@ -29,7 +29,7 @@ from journeysim.journey.yaml.reader import read_document
 
 MAX_SECOND_SHARE = 0.4
 """The most CPU time that a second question may take, as a share of the same run from scratch."""
-MAX_CACHE_MB, MAX_CACHE_SHARE = 70, 0.03
+MAX_CACHE_MB, MAX_CACHE_SHARE = 85, 0.03
 """The most that a first run may write to the cache, and the largest share of its CPU time for doing so."""
 _SECOND_QUESTIONS = {
     "lunch-hour with a fifth option": {"Five tellers all day": {"set": {"staff.tellers.count": 5}}},

@@ -70,7 +70,7 @@ validates the map. `journeysim check` simulates nothing, yet takes {check_s:.1f}
 |---|--:|
 {tasks}
 
-`lunch-hour` reports 24 months of 4 options, run 16 times. The seconds of the examples and of the live page are
+`lunch-hour` reports 4 options for 24 months, 16 times. The seconds of the examples and of the live page are
 wall-clock times on two cores. Other times are for one process, and a market's year excludes the warm-up.
 Custom rules are timed with a rule that has no effect.
 """
