@@ -102,7 +102,7 @@ def test_lesson_does_not_call_mondays_wait_that_of_all_days():
 
 
 def test_report_quotes_the_answers_net_loss_when_the_income_is_unclear(mortgage):
-    loss = read_table(mortgage)["net loss, EUR a year"][1]
+    loss = read_table(mortgage)["net loss, EUR in 90 days"][1]
     assert loss.endswith("?")
     assert f"earns {loss[:-1]} EUR less" in build_chain(Scorecard(mortgage))[-1].sentence
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import polars as pl
 import pytest
+from tests.support.market.small_markets import run_months
 
 import journeysim
 from journeysim.answer.tables.by_name import list_table_names
@@ -22,6 +23,7 @@ pytestmark = [
     pytest.mark.usefixtures("short_market_warm_up"),
     pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"),
 ]
+
 NAME = "satisfied-so-far"
 MAP = {
     "journey": "Passport office",
@@ -113,7 +115,9 @@ def test_a_markets_picture_has_the_runs_wait_where_needs_share_a_queue():
     journey = MAP | {"arrivals": "30 per hour", "staff": {"clerks": 2}}
     journey["touchpoints"] = MAP["touchpoints"] | {"desk": {"served_by": "clerks", "service_time": "3 min"}}
     market = {"customers": 6000, "months": 3, "warm_up_months": 1}
-    done = journeysim.run(journeysim.what_if(journey, {"Today": {}}, market=market), seed=7, jobs=1)
+    done = run_months(
+        journeysim.what_if(journey, {"Today": {}}, market=market, seed=7, start_date="2027-01-04")
+    )
     waits = done.metrics.filter(scope="touchpoint", name="desk", metric="wait_mean_min", month=0)["value"]
     assert waits[0] != pytest.approx(waits.mean(), rel=0.25)
     (tally,) = measure_journey(done, done.scenario.options, None, "passport").tallies

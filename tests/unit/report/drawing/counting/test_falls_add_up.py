@@ -27,7 +27,7 @@ def simulate(points, *, days=25, arrivals="12 per day", replications=1, options=
     journey = {"journey": "Permit", "arrivals": arrivals, "staff": {"clerks": 5}, "touchpoints": points}
     journey |= {"outcomes": {"done": {"kind": "success"}}} | more
     return journeysim.run(
-        journeysim.what_if(journey, options or {"Today": {}}, set=changes or {}),
+        journeysim.what_if(journey, options or {"Today": {}}, set=changes or {}, start_date="2027-01-04"),
         days=days,
         replications=replications,
         jobs=1,

@@ -166,8 +166,6 @@ def test_the_blueprint_and_the_report_give_the_cost_of_a_rejected_option():
     options = {"Today": {}, "Dear": {"set": {"arrivals.volume_factor": 0.9}, "cost_per_year": 70_000}}
     done = run(bank, options=options, days=5, replications=2, jobs=1)
     today, dear = done.scenario.options
-    assert (
-        "costs 70,000 EUR more a year"
-        in build_drawing_content(dear.journey, done, option="Dear", before=today).caption
-    )
-    assert "costs 70,000 EUR more a year" in render_journey_picture(done).sentence
+    cost = "costs 1,340 EUR more in 5 days"  # of 261
+    assert cost in build_drawing_content(dear.journey, done, option="Dear", before=today).caption
+    assert cost in render_journey_picture(done).sentence
