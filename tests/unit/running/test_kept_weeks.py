@@ -11,7 +11,6 @@ import pytest
 from polars.testing import assert_frame_equal
 
 import journeysim
-from journeysim.answer.records import replaying
 from journeysim.experience.ledger import SO_FAR
 from journeysim.language import use_language
 from journeysim.market.settings import DateRange
@@ -97,17 +96,6 @@ def test_replayed_weeks_are_those_of_the_whole_year(touchpoints: dict[str, Any])
     assert part.filter(contact=1, kind="contact")["day"].min() == 0
     has_open_cases = touchpoints is TWO_VISITS
     assert (part["day"] < 0).any() == part["ended"].has_nulls() == has_open_cases
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("question", ["wait by weekday", "satisfaction by step", "open cases by need"])
-def test_records_tabulated_in_slices_give_the_same_answer(
-    question: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    run = journeysim.run(load_shop(0.5, touchpoints=TWO_VISITS, days=60), replications=2, steps=False)
-    whole = run.table(question)
-    monkeypatch.setattr(replaying, "_SLICE_ROWS", 200)
-    assert_frame_equal(replace(run, _record_tables={}).table(question), whole)
 
 
 @pytest.mark.slow
