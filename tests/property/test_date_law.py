@@ -72,6 +72,8 @@ def draw_scenario(random, trial, *, has_market):
         period = {"from": str(START + timedelta(7)), "until": str(START + timedelta(25))}
         options["Period"] = {"set": {f"{path}.mon": value}, "period": period}
         scenario |= {"market": {"customers": 600, "months": 2}, "parameter_sampling": "central"}
+    else:
+        scenario["days"] = 20  # whole years would differ by their leap days
     return to_yaml(scenario)
 
 

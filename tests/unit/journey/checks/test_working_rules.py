@@ -88,7 +88,8 @@ def test_shift_outside_availability_is_reported() -> None:
 
 
 def test_opening_and_closing_require_two_employees() -> None:
-    journey = read(all_day("Anna"), {"Anna": 75, "Ben": 40}, rules={"rest": "9 h"})
+    shifts = all_day("Anna") | {"Ben fri": "07:00-15:00"}
+    journey = read(shifts, {"Anna": 75, "Ben": 40}, rules={"rest": "9 h"})
     assert list_violations(journey, WEEK[:1]) == [
         "Mon at 07:00-07:30, 21:30-22:00: opening and closing need 2 employees, and too few are on duty."
     ]
