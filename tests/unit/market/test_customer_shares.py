@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from tests.support.market.small_markets import run_months
 
 from journeysim import run
 from journeysim.answer.estimates.results import MetricKey
@@ -81,8 +82,9 @@ def test_run_has_the_customers_and_visits_that_check_expects(load, changes, mark
 
 @pytest.mark.slow
 def test_entered_churn_is_that_of_the_customers_and_not_of_the_visitors(load):
-    scenario = load(f"{SHOPS}, market.customers: 4000", "churn_per_year: {shop: 40%, young: 10%, old: 10%}")
-    result = run(scenario, replications=2, jobs=1, steps=False)
+    year = "market.customers: 4000, market.months: 12"  # entered churn is matched over the first year
+    scenario = load(f"{SHOPS}, {year}", "churn_per_year: {shop: 40%, young: 10%, old: 10%}")
+    result = run_months(scenario, replications=2)
     assert result.baseline.metrics["churn_per_year"].mean == pytest.approx(0.13, abs=0.015)
 
 

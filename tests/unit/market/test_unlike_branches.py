@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from tests.support.branch.days import changed
-from tests.support.market.small_markets import make_scenario
+from tests.support.market.small_markets import make_scenario, run_months
 
 from journeysim.answer.decision.caveats import find_simulated_days
 from journeysim.answer.decision.decide import decide
@@ -54,14 +54,14 @@ def make_bank(changes: dict[str, Any], **maps: dict[str, Any]) -> Scenario:
     ("changes", "maps", "branch", "visits"),
     [
         ({"branches.B.arrivals.volume_factor": 1.5}, {}, "B", 600 + 320),
-        ({"branches.B.hours.2027-02-04..2031-12-31": "closed"}, {}, "C", 400 + 640 * 8 / 18),
+        ({"branches.B.hours.2027-02-01..2031-12-31": "closed"}, {}, "C", 400 + 640 * 8 / 16),
         ({}, {"B": {"arrivals.volume_factor": 0}}, "C", 400 + 320),
         ({}, {"A": {"arrivals.appointments": {"per_day": 900, "need": "cash"}}}, "B", 400 + 320),
     ],
     ids=["busier", "closes later", "never opened", "appointments"],
 )
 def test_four_in_five_walk_ins_reach_an_open_branch(changes, maps, branch, visits):
-    found = run(make_bank(CLOSE_A | changes, **maps), jobs=1, steps=False)
+    found = run_months(make_bank(CLOSE_A | changes, **maps))
     assert found.options[1].by("branch")[branch]["visits_per_day"].mean == pytest.approx(visits, rel=0.04)
 
 
