@@ -18,7 +18,7 @@ from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.tables.summaries import build_detail_tables
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.market.customers.satisfaction import VisitReaction, update_satisfaction
-from journeysim.market.projection.months_ahead import OptionOutlook
+from journeysim.market.projection.months_ahead import compute_changed_shares
 from journeysim.market.settings import MarketOption
 from journeysim.report.html.npv_breakdown import explain_npv
 from journeysim.report.workbook import write_workbook
@@ -182,7 +182,7 @@ def test_the_cost_of_complaints_is_discounted_into_the_npv(costly):
 def test_a_new_complaint_rate_stays_in_force_after_the_simulated_months():
     today, more = make_scenario({"Today": {}, "More": {"set": {"market.complaint_factor": 2}}}).options
     specs = (MarketOption(each.name, each.market, each.behaviour) for each in (more, today))
-    assert OptionOutlook.from_option(*specs).changed_share.min() == 1
+    assert compute_changed_shares(*specs).min() == 1
 
 
 @pytest.mark.slow
