@@ -13,6 +13,11 @@ from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks
 
 PAGES = {"en": ROOT / "docs/how-to/what-you-can-ask.md", "zh": ROOT / "docs/zh/what-you-can-ask.md"}
+SMALL_MARKET = [
+    *("--set", "market.customers=600", "--set", "market.months=12"),
+    *("--set", "market.warm_up_months=2"),
+]
+FEWER_VISITS = ["--set", "arrivals.volume_factor=0.2"]
 
 
 def questions(language: str) -> str:
@@ -24,23 +29,22 @@ def test_both_languages_have_the_same_questions() -> None:
     assert settings[0] == settings[1]
 
 
-def count_months_needed(option: str) -> int:
-    """Return a length of run that covers an option's dates and lets its effect appear."""
-    if re.search(r"2027-(0[5-9]|1)|half_life", option):
-        return 12
-    return 6 if re.search(r"2027-|market\.|complaints", option) else 2
+def needs_market(option: str) -> bool:
+    """Return whether an option has no effect on a branch's ordinary weeks."""
+    keys = r"2027-|market\.|complaints|margin_per_year|sales_factor"
+    return "set:" not in option or bool(re.search(keys, option))
 
 
-def check_options_differ(text: str, language: str, months: int, tmp_path: Path) -> int:
+def check_options_differ(text: str, language: str, tmp_path: Path, settings: list[str]) -> int:
     """Add options to a new branch, check that each changes a result, and return how many were run."""
     folder = tmp_path / "my-branch"
-    assert journeysim("new", str(folder), "--market", "--lang", language).returncode == 0
+    flags = [] if "--days" in settings else ["--market"]
+    assert journeysim("new", str(folder), *flags, "--lang", language).returncode == 0
     what_if = folder / "what-if.yaml"
     what_if.write_text(what_if.read_text(encoding="utf-8") + text, encoding="utf-8")
     done = journeysim(
         *("run", str(what_if), "--json", "--jobs", "1", "--replications", "1"),
-        *("--set", "market.customers=600", "--set", f"market.months={months}"),
-        *("--set", "market.warm_up_months=2"),
+        *settings,
         *("--runs-dir", str(tmp_path / "run")),
     )
     assert done.returncode == 0, done.stderr
@@ -57,12 +61,13 @@ def check_options_differ(text: str, language: str, months: int, tmp_path: Path) 
 def test_every_example_option_differs_from_the_baseline(tmp_path_factory: pytest.TempPathFactory) -> None:
     options = re.split(r"^(?=  \w)", questions("en"), flags=re.MULTILINE)[1:]
     assert len(options) > 30
-    for months, group in groupby(sorted(options, key=count_months_needed), count_months_needed):
+    for in_market, group in groupby(sorted(options, key=needs_market), needs_market):
         texts = list(group)
         folder = tmp_path_factory.mktemp("recipes")
-        assert check_options_differ("".join(texts), "en", months, folder) >= len(texts)
+        settings = [*SMALL_MARKET, *FEWER_VISITS] if in_market else ["--days", "20"]
+        assert check_options_differ("".join(texts), "en", folder, settings) >= len(texts)
 
 
 @pytest.mark.claims
 def test_every_chinese_option_differs_from_the_baseline_over_a_year(tmp_path: Path) -> None:
-    assert check_options_differ(questions("zh"), "zh", 12, tmp_path) > 30
+    assert check_options_differ(questions("zh"), "zh", tmp_path, SMALL_MARKET) > 30
