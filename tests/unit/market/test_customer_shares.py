@@ -85,7 +85,7 @@ def test_entered_churn_is_that_of_the_customers_and_not_of_the_visitors(load):
     year = "market.customers: 4000, market.months: 12"  # entered churn is matched over the first year
     scenario = load(f"{SHOPS}, {year}", "churn_per_year: {shop: 40%, young: 10%, old: 10%}")
     result = run_months(scenario, replications=2)
-    assert result.baseline.metrics["churn_per_year"].mean == pytest.approx(0.13, abs=0.015)
+    assert 1 - result.baseline.metrics["retained_fraction"].mean == pytest.approx(0.13, abs=0.015)
 
 
 def test_check_reads_back_each_segment(load):
