@@ -13,7 +13,7 @@ from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim import InputError
-from journeysim.running.tasks import MarketTask
+from journeysim.running import tasks
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
 TABLES = ("cases", "timeline", "stories", "network", "customers")
@@ -94,9 +94,10 @@ def test_the_adjusted_copy_of_a_run_is_reproduced_too():
 
 
 @pytest.mark.slow
-def test_cases_are_replayed_without_the_longer_simulation_for_the_npv(tmp_path):
+def test_cases_are_replayed_without_the_months_that_only_the_npv_needs(tmp_path):
     file, _ = write_scenario(("programmes", "new customers"), tmp_path)
     with pytest.warns(journeysim.InputWarning):  # one option changes nothing
         run = journeysim.run(file, replications=1, jobs=1, progress=None)
-    with mock.patch.object(MarketTask, "_project_long", side_effect=AssertionError):
+    with mock.patch.object(tasks, "project_options", wraps=tasks.project_options) as project:
         assert set(run.cases["option"]) == {"Today", "Same", "Change"}
+    assert project.call_args.kwargs["stop_after"] == run.scenario.baseline_option.market.months < 36

@@ -35,9 +35,9 @@ journey:
   arrivals: 40 per day
   margin_per_year: 200
   staff:
-    checkers: {count: 3, cost_per_hour: 40}
-    clerks: {count: 3, cost_per_hour: 20}
-    porters: 3
+    checkers: {count: 9, cost_per_hour: 40}
+    clerks: {count: 6, cost_per_hour: 20}
+    porters: 6
   touchpoints:
     form: {channel: app, service_time: {constant: 1 min}, next: check}
     check: {served_by: checkers, service_time: {constant: 12 min}, next: file, STEP}
@@ -58,7 +58,7 @@ options:
   Slower but far cheaper: {cost_per_year: -12000, set: {CHECK: 18 min}}
   One wage: {set: {CHECK: 4 min, touchpoints.post.service_time.constant: 3 min}}
   Unpaid: {set: {staff.porters.cost_per_hour: 0, touchpoints.post.service_time.constant: 3 min}}
-  More staff: {set: {staff.clerks.count: 4}}
+  More staff: {set: {staff.clerks.count: 8}}
 """.replace("CHECK", "touchpoints.check.service_time.constant")
 HOURS_PER_MIN = 40 * 365.25 / 7 / 60
 """The hours a year that one minute of work on each case adds up to."""
@@ -184,7 +184,9 @@ def test_first_sentence_gives_the_trade_off(compare):
 def test_value_of_freed_time_enters_no_cost(compare):
     card = Scorecard(compare("Cheap"))
     option = card.get_result("Cheap")
-    assert card.compute_extra_cost(option) * card.periods_per_year == pytest.approx(4000, rel=0.05)
+    wages = card.get_comparison(option, "staff_cost_per_year").difference.difference  # less overtime
+    assert -0.1 * 4000 < wages <= 0
+    assert card.compute_extra_cost(option) * card.periods_per_year == pytest.approx(4000 + wages, rel=0.05)
     assert not card.has_market or card.get_mean_gain(option) < -2 * 4000
 
 
