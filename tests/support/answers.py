@@ -14,6 +14,8 @@ from journeysim.cli.texts.answer import format_answer
 from journeysim.language import use_language
 
 FIGURE = r"\d+(?:[.,:]\d+)*"
+PERIOD = r"\bin (20\d\d(-20\d\d)?|[\d,]+ (days?|months?))\b"
+"""The time that an amount covers, which is no figure of its own."""
 
 
 def explain_choice(run, reader="terminal"):
@@ -59,7 +61,7 @@ def check_short_answer(run):
         assert len(answer.notes) <= 3
     verdict = re.sub(r'".*?"', "name", " ".join(sentences))
     assert all(len(re.sub(r'".*?"', "name", each).split()) <= 20 for each in answer.rejections)
-    figures = re.findall(FIGURE, verdict)
+    figures = re.findall(FIGURE, re.sub(PERIOD, "", verdict))
     assert len(verdict.split()) <= 45
     assert len(figures) <= 6
     # Only clear figures are quoted, and the change in customers is the difference of two cells.

@@ -21,7 +21,7 @@ from journeysim.answer.short.clauses import (
 from journeysim.answer.short.ranking import Ranking
 from journeysim.answer.wording.figures import quote_name
 from journeysim.catalogue.metric_table import FIGURES
-from journeysim.language import _
+from journeysim.language import _, join_sentences
 from journeysim.scenario.calendar.period import IN_PERIOD, to_yearly_key
 from journeysim.scenario.questions.parsing import Question
 
@@ -72,24 +72,31 @@ def describe_levels(ranking: Ranking, row: Row) -> str:
 def describe_money(ranking: Ranking, question: Question, rows: Sequence[AnswerRow]) -> str:
     """Return the sentence on the options' costs or NPVs, or nothing if the table lacks them."""
     asked = set(map(to_yearly_key, question.figures))
-    for row in (row for row in rows if to_yearly_key(row.key.metric) in asked):
-        cells = {
-            each.name: row.cells[each.name] for each in ranking.options[:_MAX_OPTIONS] or [ranking.result]
-        }
-        levels = {
-            name: (_("perhaps {level}") if cell.judgement == "uncertain" else "{level}").format(
-                level=format_sum(ranking, cell.value, is_signed=row.is_change)
-                if FIGURES[row.key.metric].is_money
-                else cell.text
-            )
-            for name, cell in cells.items()
-            if not math.isnan(cell.value)
-        }
-        if levels:
-            return finish_sentence(
-                _list_levels(_name_amount(ranking, row, next(iter(levels))), levels, is_unsure=False)
-            )
-    return ""
+    candidates = [row for row in rows if to_yearly_key(row.key.metric) in asked]
+    sentences = {row.key.metric: _describe_amounts(ranking, row) for row in candidates}
+    # The verdict's option chooses the amount, which has a row for each period.
+    candidates.sort(key=lambda row: math.isnan(row.cells[ranking.subject].value))
+    leading = next((to_yearly_key(row.key.metric) for row in candidates if sentences[row.key.metric]), "")
+    return join_sentences(text for key, text in sentences.items() if text and to_yearly_key(key) == leading)
+
+
+def _describe_amounts(ranking: Ranking, row: AnswerRow) -> str:
+    """Return the sentence on one of the last rows, or nothing if the first options have no amount in it."""
+    cells = {each.name: row.cells[each.name] for each in ranking.options[:_MAX_OPTIONS] or [ranking.result]}
+    levels = {
+        name: (_("perhaps {level}") if cell.judgement == "uncertain" else "{level}").format(
+            level=format_sum(ranking, cell.value, is_signed=row.is_change)
+            if FIGURES[row.key.metric].is_money
+            else cell.text
+        )
+        for name, cell in cells.items()
+        if not math.isnan(cell.value)
+    }
+    if not levels:
+        return ""
+    return finish_sentence(
+        _list_levels(_name_amount(ranking, row, next(iter(levels))), levels, is_unsure=False)
+    )
 
 
 def _name_amount(ranking: Ranking, row: AnswerRow, option: str) -> str:

@@ -87,6 +87,22 @@ class OptionCalendar:
             return False
         return self._ends(self.timing.span)
 
+    @cached_property
+    def ends_while_compared(self) -> bool:
+        """Whether all changes end in the three years over which options compete, even after a short run."""
+        has_dates = any(each.own_dates for each in self.timing.branches)
+        span = self.timing.span if has_dates and self.option.processes == self.baseline.processes else None
+        return self.ends or (span is not None and span.last <= self._last_of_npv)
+
+    @cached_property
+    def acting_share(self) -> float:
+        """The share of the reported open days on which an option with dates acts. Otherwise it is 1."""
+        if not self.has_dated_maps:
+            return 1.0
+        dates = collect_open_dates(self.option) | collect_open_dates(self.baseline)
+        acting = sum(any(each.acts_on(day) for each in self.timing.branches) for day in dates)
+        return acting / len(dates) or 1.0
+
     @property
     def ends_in_reported_time(self) -> bool:
         """Whether the tables cover all the dates on which the option acts."""

@@ -149,7 +149,7 @@ def test_a_log_keeps_its_days_and_names_them(tmp_path):
         (f"{MARCH}, patience: 9 min", "", "in 2027", "in 2027"),
         (LATE, "", "in 2027", "in 2027"),
         (LATE.replace("2027", "2028"), "", "in 2027-2028", "in 2027-2028"),
-        (LATE, "start_date: 2027-03-10", "in 262 days", "in 262 days"),
+        (LATE, "start_date: 2027-03-10", "in 12 months", "in 12 months"),
         (CLERK, with_market(12), "a year", "a year"),
         (CLERK, with_market(4), "a year", "in 4 months"),
         (MARCH, with_market(4), "a year", "once"),
