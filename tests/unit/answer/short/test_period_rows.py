@@ -85,11 +85,10 @@ def test_customers_lost_in_a_short_closure_are_counted():
 
 
 def test_the_price_of_a_gain_on_some_days_is_shared_by_the_cases_of_those_days():
-    options = {
-        "Help": {"staff.clerks.more": {"fri": 1}},
-        "Quicker": {"touchpoints.desk.service_time": "-10%"},
-    }
-    result = run_queue(options)
-    offers = (each.facts["offers"] for each in decide(result).reasons if each.kind == "unpriced_gains")
-    price = next(offers)[0].facts["price"]
-    assert price == pytest.approx(120 / 48, rel=0.1)
+    march = {"staff.clerks.more": {"2027-03-01..2027-03-31": 1}}
+    december = {"staff.clerks.more": {"2027-12-01..2027-12-31": 1}}
+    demand = {"arrivals.per_hour": 10, "arrivals.day_factor": {"2027-12-01..2027-12-31": 1.8}}
+    result = run_queue({"March": march, "December": december}, set=demand)
+    findings = (each for reason in decide(result).reasons for each in (reason, *reason.iter_facts()))
+    (offer,) = (each for each in findings if getattr(each, "kind", "") == "paid_gain")
+    assert offer.facts["price"] == pytest.approx(120 / 40, rel=0.1)  # a shift, and a day's customers
