@@ -43,8 +43,8 @@ class BriefRule(SelectionRule):
     def __init__(self, lead, *_):
         super().__init__(lead, first=REPLICATIONS, at_most=REPLICATIONS)
 
-    def faults(self, options):
-        return SelectionRule(self.lead).faults(options)
+    def faults(self, options, min_first=REPLICATIONS):
+        return SelectionRule(self.lead).faults(options, min_first)
 
 
 class Reader:

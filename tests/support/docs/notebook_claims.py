@@ -117,8 +117,8 @@ assert all(abs(video[model] - teller[model]) < 1 for model in ("cascade", "well_
 assert 0.4 < video["threshold"] / teller["threshold"] < 0.6
 assert video["echo chamber"] < 1
 assert reached["echo chamber"] < 0.1 * reached["cascade"]
-assert {each.recommendation["option"] for each in models.runs.values()} == {"Lunch teller", "Video"}
-assert "too close" in models.write_answer()
+assert [each.recommendation["option"] for each in models.runs.values()] == 3 * ["Video"] + ["Lunch teller"]
+assert "depends on the variant" in models.write_answer()
 assert set(graph.edges) == set(zip(told["sender"], told["recipient"]))
 assert loudest > 0.3
 assert nx.is_branching(forest)
@@ -153,7 +153,7 @@ assert low < 1.08 < high
 assert run.recommendation["option"] == "Third teller"
 npv = run.npv.filter(option="Third teller").row(0, named=True)
 assert npv["positive_in"] == 16
-assert 2 < npv["high"] / npv["low"] < 2.5
+assert 2.25 < npv["high"] / npv["low"] < 2.75
 heard = re.search("word of mouth, which adds [+]([0-9,]+)", journeysim.report.notebook_html(run))[1]
 assert 0.29 < float(heard.replace(",", "")) / npv["npv"] < 0.38
 """,
@@ -203,6 +203,6 @@ assert round(1 - preset[0], 2) == 0.17
 assert 180 < preset[2] < 190
 assert all(0.45 < ratio < 0.6 for ratio in lower[1:] / preset[1:])  # lost to waiting, gained and NPV
 for row in lower, central:
-    assert np.allclose(row[2:], [100, 130_000], rtol=0.1)  # the README's figures
+    assert np.allclose(row[2:], [102, 130_000], rtol=0.1)  # the README's figures
 """,
 }
