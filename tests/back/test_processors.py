@@ -18,8 +18,7 @@ OPTIONS = {"Today": {}, "Calls": {"staff.tellers.count": 2, "market.programmes.C
 def compute_metrics():
     """Return the metrics of markets that use every calibration of the warm-up."""
     spread = {"set": {"behaviour.churn.heterogeneity": 2.5, "behaviour.churn.annual_rate": 0.16}}
-    runs = [simulate(town(OPTIONS, settings=spread))]
-    # The NPV adds 36 months after the same warm-up, so one market is enough for them.
+    runs = [simulate(town(OPTIONS, settings=spread, customers=300))]
     runs += [
         simulate(town(OPTIONS, settings={"parameter_sampling": "spread"}, churn_per_year={"young": 0.3})),
         simulate(town(OPTIONS, rivals={"Only rival": {"share": 0.6}}, warm_up_months=6)),

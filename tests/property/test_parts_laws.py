@@ -82,7 +82,7 @@ def test_an_older_runs_wrap_up_is_that_of_those_who_reach_the_step():
 
 def test_shares_of_staff_hours_leave_out_machines():
     text = str(run_office().ask("staff hours by staff"))
-    shares = dict(re.findall(r'work of "(\w+)", hours a year +[\d,]+ \((\d+)%\)', text))
+    shares = dict(re.findall(r'work of "(\w+)", hours (?:a year|in \d+ days) +[\d,]+ \((\d+)%\)', text))
     assert shares.keys() == {"tellers", "advisers"}
     assert sum(map(int, shares.values())) == 100
     assert 'work of "kiosks"' in text
