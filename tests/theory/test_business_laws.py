@@ -243,19 +243,21 @@ AT_THE_DESK = {
 }
 
 
+WITH_AN_APP = IMPATIENT | {
+    "arrivals": "24 per hour",
+    "needs": {"cash": {"share": 1 / 6, "start": "desk"}, "use": {"share": 5 / 6, "start": "use"}},
+    "touchpoints": {"desk": DESK, "use": APP},
+}
+"""Customers use the app five times for each visit, or about 42 times a year."""
+
+
 @cache
 def run_beside_an_app():
-    """Customers use the app five times for each visit, or about 42 times a year."""
-    journey = IMPATIENT | {
-        "arrivals": "24 per hour",
-        "needs": {"cash": {"share": 1 / 6, "start": "desk"}, "use": {"share": 5 / 6, "start": "use"}},
-        "touchpoints": {"desk": DESK, "use": APP},
-    }
     moved = TELLER | {"needs.cash.share": 1 / 12, "needs.use.share": 11 / 12}
     new_need = {"needs.cash.share": 1 / 12, "needs.online": {"share": 1 / 12, "start": "x"}}
     moved_badly = TELLER | new_need | add(x=APP | {"failure_rate": 0.4})
     options = {"app": SHAKY_APP, "both": TELLER | SHAKY_APP, "moved": moved, "moved badly": moved_badly}
-    return run_bank(AT_THE_DESK | options, journey)
+    return run_bank(AT_THE_DESK | options, WITH_AN_APP)
 
 
 def measure_beside_an_app(option, metric="npv_from_served"):
@@ -268,7 +270,9 @@ def test_listing_a_busy_app_does_not_devalue_the_desk():
 
 
 def test_an_app_beside_the_desk_keeps_its_own_lower_price():
-    assert measure_beside_an_app("app") == pytest.approx(-5 * 18_000 * 14 / 48, rel=0.15)
+    # The figure is that of today's customers, so hardly any may leave.
+    lost = measure_business({"app": SHAKY_APP}, WITH_AN_APP, set={"behaviour.churn.annual_rate": 0.01})
+    assert lost["app"] == pytest.approx(-5 * 18_000 * 14 / 48, rel=0.15)
     # The NPVs do not add up, because over three years each change alters whom the other one reaches.
     app, desk, both = (
         measure_beside_an_app(name, "margin_per_year") for name in ("app", "more tellers", "both")
