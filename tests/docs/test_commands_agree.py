@@ -24,10 +24,20 @@ SCENARIOS = {
 }
 REPLICATIONS = 5
 SMALLER = {
-    "readme-branch": {"months: 12": "months: 1, warm_up_months: 1"},
+    "readme-branch": {
+        "4000, months: 12": "400, months: 1, warm_up_months: 1",
+        "  patience:": "  hours: {tue: 09:00-13:00}\n  patience:",
+    },
     "guide-branch": {"market: {.*}": "days: 7", "day_factor: .*": ""},
-    "guide-mortgage": {"days: 90": "days: 14", "-60 days": "-20 days", "6 per day": "3 per day"},
-    "guide-branches": {"months: 12": "months: 1\n  warm_up_months: 1"},
+    "guide-mortgage": {"options:": "days: 14\noptions:", "-60 days": "-20 days", "6 per day": "3 per day"},
+    "guide-branches": {
+        "months: 12": "months: 1\n  warm_up_months: 1",
+        r"(customers: \d+)0": r"\1",  # a tenth of the customers
+        "patience:": "hours: {tue: 09:00-13:00}\n  patience:",  # and of the opening hours
+        "arrivals: 120 per day": "arrivals: 60 per day",
+        "arrivals: 80 per day": "arrivals: 40 per day",
+        "arrivals: 20 per day": "arrivals: 10 per day",
+    },
     "guide-hotline": {
         "mon-sat: 08:00-18:00": "tue: 08:00-12:00",
         "{per_day: 480.*}": "192 per day",

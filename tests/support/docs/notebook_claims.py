@@ -177,6 +177,7 @@ assert "def monitor(env, branch):" in source.read_text(encoding="utf-8")
     "13-the-whole-model": """
 # The standard deviations of `samples`, measured with 24 replications of the notebook and 48 of journeysim.
 # Each pair has the notebook's and journeysim's, for today, the option and their difference.
+# They date from 1.3.0, which extrapolated the NPV from 12 months.
 SD = {
     "wait_mean_min": [(0.13, 0.13), (0.077, 0.068), (0.095, 0.087)],
     "served_fraction": [(0.0017, 0.0017), (0.0007, 0.0006), (0.0013, 0.0014)],
