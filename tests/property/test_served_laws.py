@@ -202,7 +202,7 @@ def test_target_accepts_a_purchase_that_saves_a_teller():
 def test_only_the_time_saved_on_those_who_still_come_is_freed(demand, market):
     options = {"Trifle": demand | TRIFLE, "Quick": demand | {"touchpoints.desk.service_time": "-20%"}}
     answer = build_short_answer(run(options, draw_bank(2, (0.3, 0.3)), market))
-    cells = {row.key.metric: row.cells for row in answer.rows}
+    cells = {row.period_key or row.key.metric: row.cells for row in answer.rows}
     ending = "in_period" if market else "per_year"  # the market reports two months
     freed, worked = cells[f"freed_hours_{ending}"], cells[f"staff_hours_{ending}"]
     assert not freed["Trifle"].text

@@ -256,7 +256,7 @@ def run_beside_an_app():
     moved = TELLER | {"needs.cash.share": 1 / 12, "needs.use.share": 11 / 12}
     new_need = {"needs.cash.share": 1 / 12, "needs.online": {"share": 1 / 12, "start": "x"}}
     moved_badly = TELLER | new_need | add(x=APP | {"failure_rate": 0.4})
-    options = {"app": SHAKY_APP, "both": TELLER | SHAKY_APP, "moved": moved, "moved badly": moved_badly}
+    options = {"moved": moved, "moved badly": moved_badly}
     return run_bank(AT_THE_DESK | options, WITH_AN_APP)
 
 
@@ -270,14 +270,12 @@ def test_listing_a_busy_app_does_not_devalue_the_desk():
 
 
 def test_an_app_beside_the_desk_keeps_its_own_lower_price():
-    # The figure is that of today's customers, so hardly any may leave.
-    lost = measure_business({"app": SHAKY_APP}, WITH_AN_APP, set={"behaviour.churn.annual_rate": 0.01})
-    assert lost["app"] == pytest.approx(-5 * 18_000 * 14 / 48, rel=0.15)
-    # The NPVs do not add up, because over three years each change alters whom the other one reaches.
-    app, desk, both = (
-        measure_beside_an_app(name, "margin_per_year") for name in ("app", "more tellers", "both")
-    )
-    assert both - app == pytest.approx(desk, rel=0.05)
+    # The figures are those of today's customers, so hardly any may leave.
+    options = {"app": SHAKY_APP, "desk": TELLER, "both": TELLER | SHAKY_APP}
+    result = run_bank(options, WITH_AN_APP, set={"behaviour.churn.annual_rate": 0.01})
+    assert result["app"]["npv_from_served"] == pytest.approx(-5 * 18_000 * 14 / 48, rel=0.15)
+    today, app, desk, both = (result[name]["margin_per_year"] for name in ("Today", *options))
+    assert both - app == pytest.approx(desk - today, rel=0.05)
 
 
 def test_moving_cases_to_a_busy_app_loses_no_business():

@@ -26,7 +26,7 @@ def list_closures(option: Option, baseline: Option) -> tuple[Closure, ...]:
         return ()
     from journeysim.market.dynamics.visit_demand import BranchDemand, find_receivers  # slow to import
 
-    # A closure that begins after the simulated months still counts in the NPV.
+    # A closure that begins after the reported months still counts in the NPV.
     timings = find_timing(option, baseline).branches
     firsts = (each.closed_from or each.span.first for each in timings if each.span)
     start = count_whole_months(market.start_date, max(firsts, default=market.start_date))

@@ -527,7 +527,7 @@ class MarketOptionFactory(OptionFactory):
         if after <= days.first < add_months(first, NPV_MONTHS):
             self._warn(
                 loc,
-                "the period begins after the simulated months, so it affects only the NPV",
+                "the period begins after the reported months, so it affects only the NPV",
                 str(days.first),
                 lazy_format("to see its other effects, set market.months to {}", NPV_MONTHS),
             )
@@ -668,7 +668,7 @@ class MarketOptionFactory(OptionFactory):
         elif opens >= begin[-1]:
             self._refuse(
                 loc,
-                "the bank opens after the simulated months",
+                "the bank opens after the reported months",
                 str(opens),
                 lazy_format("use a date before {}, or increase market.months", begin[-1]),
                 changed=changed,

@@ -213,7 +213,7 @@ def _check_late_dates(
     if market.period is not None or (first := find_timing(option, baseline).delayed_start) is None:
         return
     if market.months <= count_whole_months(market.start_date, first) < NPV_MONTHS:
-        problem = "the change begins after the simulated months, so it affects only the NPV"
+        problem = "the change begins after the reported months, so it affects only the NPV"
         hint = lazy_format("to see its other effects, set market.months to {}", NPV_MONTHS)
         yield make_problem(scenario, ("options", option.name), problem, str(first), hint, key=True)
 
