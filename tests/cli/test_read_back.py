@@ -190,8 +190,9 @@ def test_visits_a_year_are_reconciled_with_those_of_the_warning(check):
 def test_plain_map_gets_no_line_about_what_it_does_not_use():
     (entry,) = json.loads(journeysim("check", "advisers-help", "--json").stdout)["files"]
     lengths = {key: len(lines) for key, lines in entry["read_back"].items()}
-    assert [*lengths] == ["market", "hours", "arrivals", "staff", "steps", "patience", "cases", "options"]
-    assert sum(lengths.values()) == 11
+    sections = ["market", "hours", "arrivals", "staff", "steps", "patience", "cases", "options", "simulated"]
+    assert [*lengths] == sections
+    assert sum(lengths.values()) == 12
 
 
 ADVICE = {"advice": {"service_time": "1 min"}}

@@ -11,9 +11,9 @@ from tests.support.branch.days import simulate_test_batches
 import journeysim
 from journeysim import InputError, load_journey, load_scenario, what_if
 from journeysim.branch.demand.demand_shift import ExpectedVisits
+from journeysim.branch.model.day_differences import compare_day
 from journeysim.branch.model.day_plan import compute_expected_arrivals, plan_day
 from journeysim.journey.expected.workload import compute_arrival_mix, find_overloads
-from journeysim.branch.model.day_differences import compare_day
 from journeysim.roster import classify_days
 
 MAP = {

@@ -9,10 +9,10 @@ from tests.support.back_office import CLAIMS
 import journeysim
 from journeysim.answer.decision.findings.adverse_effects import _find_turned_away
 from journeysim.answer.estimates.scorecard import get_scorecard
-from journeysim.scenario.calendar.year_length import WEEKS_PER_YEAR
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.branch.metrics import Metric
 from journeysim.explore.estimates import average_what_if
+from journeysim.scenario.calendar.year_length import WEEKS_PER_YEAR
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
 COUNTER = {
