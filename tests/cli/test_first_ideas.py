@@ -66,7 +66,7 @@ def test_no_suggestions_when_waits_are_short(cli):
 
 @pytest.mark.slow
 def test_no_suggestions_for_a_long_run(cli, busy_map):
-    assert "One more" not in cli("run", busy_map, "--replications", "51").stdout
+    assert "One more" not in cli("run", busy_map, "--replications", "92").stdout
 
 
 @pytest.mark.slow

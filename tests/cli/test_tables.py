@@ -103,11 +103,9 @@ def test_details_tell_levels_from_differences(details):
 def test_every_option_has_its_changed_steps_and_staff(details):
     changes = details.partition("groups that change")[2]
     short = changes[changes.index("Short check") : changes.index("One slow inspector")]
-    for label in ("  check", "  inspectors (staff)"):
-        before, after = map(
-            read_number, next(cell for cell in read_row(short, label) if "," in cell).split(" → ")
-        )
-        assert before == pytest.approx(12 * 0.5 * 261, rel=0.15)
+    for label, column in (("  check", 1), ("  inspectors (staff)", 0)):
+        before, after = map(read_number, read_row(short, label)[column].split(" → "))
+        assert before == pytest.approx(12 * 0.5 * 10, rel=0.15)  # hours in the ten days
         assert after == pytest.approx(before / 2, rel=0.05)
     assert "clerks" not in short
     assert "Leaflet: no clear change" in changes

@@ -99,8 +99,9 @@ def test_largest_parts_and_the_rest_make_the_total(question):
 )
 def test_one_note_explains_parts_with_their_own_open_days(text, question, notes, has_shares):
     answer = ask(text, question)
-    assert sum("its own open days" in note for note in answer.footer) == notes
-    assert not any("its own open days" in note for note in answer.notes)
+    assert sum("its own open days" in note for note in (*answer.footer, *answer.notes)) == notes
+    # It is a footnote, unless an option changes the days, as "Saturday" does.
+    assert any("its own open days" in note for note in answer.notes) == (question == "visits by weekday")
     assert sum(row.shares.get("Today", 0) for row in answer.rows) == pytest.approx(float(has_shares))
 
 

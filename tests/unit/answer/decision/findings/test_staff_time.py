@@ -193,7 +193,9 @@ def test_value_of_freed_time_enters_no_cost(compare):
 def test_most_valuable_freed_time_wins_and_is_in_the_table(compare):
     run = compare("Dear", "Cheap", "Free")
     assert build_short_answer(run).shown[:2] == ("Free", "Cheap")
-    hours = next(values for label, values in read_values(run).items() if "checkers" in label)
+    assert read_values(run)["hours freed a year (no cash saving)"][1] == approx(6 * HOURS_PER_MIN)
+    by_staff = read_values(run.ask("staff hours by staff"))
+    hours = next(values for label, values in by_staff.items() if "checkers" in label)
     assert hours[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
 
 

@@ -92,4 +92,4 @@ def test_a_bank_reconciles_if_one_branch_opens_on_saturdays():
         assert sum(parts) == pytest.approx(total)
     card = get_scorecard(run)
     (tellers,) = (each for each in card.get_workloads(card.others[0]) if each.kind == "staff")
-    assert tellers.hours.after == pytest.approx(total)
+    assert tellers.hours.after / 12 == pytest.approx(total)  # the table covers one month
