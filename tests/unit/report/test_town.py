@@ -73,7 +73,7 @@ def test_counts_are_the_answers_and_add_up(run, town):
     assert leave == round(600 * (1 - get_mean(run, "Today", "retained_fraction")))
     assert 600 - leave + join == round(get_mean(run, "Today", "customers_end"))
     assert f"One off: {town.gaps[LEAVE, -1] - town.gaps[JOIN, -1]} fewer customers" in write_title(town)
-    assert f"bad stories heard a year: {6 * get_mean(run, 'Today', 'told_bad'):,.0f} → " in describe_town(
+    assert f"bad stories heard in 2 months: {get_mean(run, 'Today', 'told_bad'):,.0f} → " in describe_town(
         town
     )
 

@@ -115,9 +115,7 @@ def assert_as_from_scratch(result, scenario, **settings):
 @pytest.mark.parametrize(
     "seed", [*range(6), *(pytest.param(n, marks=pytest.mark.claims) for n in range(6, 54))]
 )
-def test_random_pairs_of_scenarios(seed, tmp_path, request):
-    if seed < 48:  # the 36 months of the NPV are slow
-        request.getfixturevalue("once_without_long_horizon")
+def test_random_pairs_of_scenarios(seed, tmp_path):
     rng = random.Random(seed)
     market, keys = MARKETS[seed % len(MARKETS)], {"journey": rng.choice([JOURNEY, JOURNEY, CASES])}
     first, second, third = rng.sample(OPTIONS + ([] if market is None else MARKET_OPTIONS), 3)
@@ -176,7 +174,7 @@ def test_only_the_new_option_is_simulated(market, is_saved, simulated, tmp_path,
     capsys.readouterr()  # the first run says where the cache is
     later = build({"Fast": FAST, "Renamed": TWO}, market)
     result = run(later, out=out, steps=True, progress=True)
-    assert simulated == {"Fast": 2 if market is None else 4}
+    assert simulated == {"Fast": 2 if market is None else 2 * 36}
     (line,) = capsys.readouterr().err.splitlines()
     assert "4 simulations of Today, Renamed" in line
     assert ("warm-up" in line) == (market is not None)
@@ -191,7 +189,7 @@ def test_other_costs_and_a_removed_option_need_only_the_saved_run(simulated, tmp
     simulated.clear()
     added = build({"Call": call, "Video": MARKET_OPTIONS[1]}, {}, replications=1)
     result = run(added, out=tmp_path / "runs")
-    assert simulated == {"Video": 2 + 36}
+    assert simulated == {"Video": 36}
     shutil.rmtree(tmp_path / "cache")
     simulated.clear()
     costed = build({"Call": call | {"cost_per_year": 333.3}, "Video": MARKET_OPTIONS[1]}, {}, replications=1)
@@ -283,7 +281,7 @@ def test_a_fault_only_costs_time(fault, simulated, tmp_path, monkeypatch):
     simulated.clear()
     later = build({"Two": TWO}, {}, replications=1)
     result = run(later, out=tmp_path / "runs")
-    assert simulated == {"Today": 4, "Two": 2}
+    assert simulated == {"Today": 2 + 36, "Two": 36}
     assert_as_from_scratch(result, later)
 
 
@@ -328,7 +326,7 @@ def test_entries_unused_for_two_weeks_are_removed_although_there_is_room(tmp_pat
 def test_a_replication_of_the_main_example_takes_little_room(tmp_path):
     scenario = journeysim.load_scenario("lunch-hour")
     run(replace(scenario, options=scenario.options[:1]), replications=1, out=tmp_path / "runs")
-    assert 0 < sum(path.stat().st_size for path in tmp_path.glob("cache/*")) < 70e6 / 16
+    assert 0 < sum(path.stat().st_size for path in tmp_path.glob("cache/*")) < 85e6 / 16
 
 
 @pytest.mark.slow
