@@ -277,7 +277,8 @@ def without_optional(names):
         "turnaround_days_mean", "closed_in_time_fraction", "status_enquiries_per_day",
         "status_enquiries_per_case", "hazard_ratio_per_minute", "survey_recommended_fraction",
         "survey_warned_fraction", "survey_new_customers_fraction", "harm_price_factor",
-        "successes_in_time_fraction", "follow_up_calls_per_year", "days_to_close_mean",
+        "successes_in_time_fraction", "follow_up_calls_per_year", "follow_up_calls_3_years",
+        "days_to_close_mean",
         "open_cases_growth_per_day", "later_success_fraction", "later_value_mean", "never_served_fraction",
         "desk_backlog_mean", "value_lost_at_branches",
     }  # fmt: skip
