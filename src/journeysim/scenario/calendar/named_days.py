@@ -1,16 +1,14 @@
-"""The days that a map names other than by their weekday, whether its weeks repeat, and when its year ends."""
+"""The days that a map names other than by their weekday, and whether its weeks just repeat."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from datetime import date
 
-from journeysim.branch.model.day_plan import list_open_days, plan_days
+from journeysim.branch.model.day_plan import plan_days
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.document import Loc
-from journeysim.market.settings import MONTHS_PER_YEAR, add_months, count_whole_months
-from journeysim.utils.units import ONE_DAY
 
 
 def list_dated_terms(journey: Journey) -> set[tuple[Loc, str]]:
@@ -32,11 +30,3 @@ def has_alike_weeks(journey: Journey, dates: Sequence[date], closed: Collection[
         return False
     plans = plan_days(journey, dates) if journey.has_files_by_day else []
     return plans[7:] == plans[:-7]
-
-
-def count_completed_years(journey: Journey, start: date, last: date, closed: Collection[date]) -> int:
-    """Return the years from ``start`` of which ``last`` is the last open day, or 0 if it ends none."""
-    if journey.arrivals.recorded or not (following := list_open_days(journey, last + ONE_DAY, 1, closed)):
-        return 0
-    years = count_whole_months(start, following[0].date) // MONTHS_PER_YEAR
-    return years if last < add_months(start, years * MONTHS_PER_YEAR) else 0

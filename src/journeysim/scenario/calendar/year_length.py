@@ -7,8 +7,8 @@ from datetime import date, timedelta
 
 from journeysim.branch.model.day_plan import OpenDay, is_open, list_open_days
 from journeysim.market.settings import MONTHS_PER_YEAR
-from journeysim.scenario.calendar.named_days import count_completed_years, list_dated_terms
-from journeysim.scenario.scenario import Option
+from journeysim.scenario.calendar.named_days import list_dated_terms
+from journeysim.scenario.scenario import Option, count_completed_years
 from journeysim.utils.identity_key import cache_by_identity
 
 DAYS_PER_YEAR = 365.25
