@@ -378,6 +378,13 @@ def test_run_killed_at_any_write_resumes_with_identical_results(two_options, tmp
 
 
 @pytest.mark.slow
+def test_result_is_the_last_file_that_a_new_run_writes(two_options, tmp_path):
+    """Otherwise a kill could leave a partial file in a folder that counts as finished."""
+    folder = run(two_options, out=tmp_path, jobs=1).folder
+    assert (folder / "checksums.txt").read_text().split()[-1] == "result.json"
+
+
+@pytest.mark.slow
 def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, monkeypatch):
     write_atomically = files.write_atomically
 
