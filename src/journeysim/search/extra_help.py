@@ -16,7 +16,7 @@ from journeysim.tables.cell_dates import Span
 def write_extra_help(option: Option, group: str, on: str, hours: Span, name: str = "") -> dict[str, Any]:
     """Return the path and value of one more shift or, where contracts make the roster, one more contract.
 
-    Those who follow their contracts would fill a shift without names, and otherwise be paid but idle.
+    Those who follow their contracts would fill a shift without names, which would then add nobody.
     """
     journey, staff = option.journey, option.journey.staff[group]
     taken = {

@@ -8,7 +8,6 @@ import journeysim
 from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.cli.texts.read_back import read_back
 from journeysim.journey.checks.duties import list_daily_work
-from journeysim.journey.checks.shifts import IDLE_CONTRACTS
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 
@@ -38,7 +37,7 @@ def measure_week(data, monday=MONDAY):
     week = [monday + timedelta(number) for number in range(5)]
     for work in (work for day in week for work in list_daily_work(journey, "clerks", day)):
         hours[work.person] = hours.get(work.person, 0) + sum(end - start for start, end in work.spans) / 60
-    return hours, round(sum(compute_daily_staff_cost(journey, day)["clerks"] for day in week), 2)
+    return hours, round(sum(compute_daily_staff_cost(journey, day).get("clerks", 0) for day in week), 2)
 
 
 @pytest.mark.parametrize(
@@ -60,6 +59,48 @@ def test_hours_and_wages_of_a_planned_week(data, hours, wages):
     assert measure_week(data) == (hours, wages)
 
 
+DAY = {"shifts": {"day": {"people": 1, "on": "mon-fri"}}}
+
+
+@pytest.mark.parametrize(
+    ("clerks", "hours", "wages"),
+    [
+        ({"people": {"Ida": 20, "Jon": 15}}, {1: 20, "Jon": 15}, 35),
+        ({"people": {"Ida": 18, "Jon": 15}}, {1: 20, "Jon": 15}, 35),
+        ({"people": {"Ida": 10, "Jon": 10}}, {1: 20}, 20),
+        ({"people": {"Ida": 10, "Jon": 10, "Kim": 5}}, {1: 20, "Kim": 5}, 25),
+        ({"people": {"Ida": 20, "Jon": 15}, "absent": {PLANNED: ["Ida"]}}, {1: 20}, 35),
+    ],
+    ids=["full", "nearly full", "shared", "shared and full", "standing in"],
+)
+def test_whoever_is_left_over_by_shifts_without_names_works_their_contract(clerks, hours, wages):
+    data = make_map(**clerks)
+    data["staff"]["clerks"] |= DAY
+    assert measure_week(data) == (hours, wages)
+
+
+def test_part_timers_share_a_place_in_a_short_week_too():
+    data = make_map(people={"Ida": 10, "Jon": 10})
+    data["staff"]["clerks"] |= DAY
+    data["hours"]["2027-03-03..2027-03-05"] = "closed"
+    assert measure_week(data)[0] == {1: 8}
+
+
+@pytest.mark.parametrize(
+    ("row", "hours", "wages"),
+    [("", {"Ida": 10, "Jon": 15}, 25), ("Jon,off,off,off,off,off\n", {"Ida": 10}, 25)],
+    ids=["no row", "days off"],
+)
+def test_whoever_has_no_row_in_a_roster_file_works_their_contract(row, hours, wages, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "roster.csv").write_text(
+        f"Name,Mon,Tue,Wed,Thu,Fri\nIda{',09:00-11:00' * 5}\n{row}", encoding="utf-8"
+    )
+    data = make_map(count={"file": "roster.csv"})
+    del data["staff"]["clerks"]["shifts"]
+    assert measure_week(data) == (hours, wages)
+
+
 def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
     shifts = {"early": EARLY | {"on": "2027-03-01"}, "late": {"people": ["Jon"], "on": "2027-03-08"}}
     journey = journeysim.load_journey(make_map(shifts))
@@ -69,9 +110,8 @@ def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
     assert at_work == [["Jon"], ["Ida"], ["Ida", "Jon"]]
 
 
-def test_check_says_who_follows_a_contract_and_does_not_warn():
+def test_check_says_who_follows_a_contract():
     journey = journeysim.load_journey(make_map({"early": EARLY | {"on": "mon-fri"}}))
-    assert not [each for each in journey.warnings if each.problem == IDLE_CONTRACTS]
     assert [line.text for line in read_back(journey, None, ())["staff"] if "a week" in line.text] == [
         "clerks, Ida: 10 hours a week",
         "clerks, Jon: 15 hours a week; hours spread evenly in weeks without a shift",

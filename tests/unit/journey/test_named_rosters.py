@@ -102,6 +102,7 @@ def test_weekday_missing_for_holiday_is_unplanned_in_other_weeks(tmp_path: Path)
     text = MAP.replace("09:00-17:00}", "09:00-17:00, 2027-02-05: closed}")
     days, duties = ",".join(f"2027-02-0{day}" for day in range(1, 5)), ",9-17" * 4
     rows = f"Name,{days}\nBen{duties}\nFarah Aziz{duties}\n"
+    rows += "".join(f"{name}{',off' * 4}\n" for name in ("Anna Berger", "林凯"))
     (tmp_path / "week.csv").write_text(rows, encoding="utf-8")
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
     journey = load_journey(tmp_path / "map.yaml")

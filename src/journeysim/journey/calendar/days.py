@@ -195,8 +195,13 @@ class Calendar:
 
         return max(weeks, key=rate)
 
+    def get_written_hours(self, day: date) -> OpeningHours | None:
+        """Return the opening hours that the map gives for a date, even if nobody arrives on it."""
+        hours: OpeningHours | None = get_value_for_date(self._hours.lines, self, day)
+        return hours
+
     def _is_open(self, day: date) -> bool:
-        return get_value_for_date(self._hours.lines, self, day) is not None
+        return self.get_written_hours(day) is not None
 
     def _is_described(self, day: date) -> bool:
         """Return whether the branch is open on a date, and each required schedule has an entry for it."""

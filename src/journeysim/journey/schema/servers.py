@@ -20,12 +20,12 @@ from journeysim.journey.calendar.days import (
     get_value_for_date,
     is_by_day,
 )
+from journeysim.journey.schema.contract_weeks import list_unplanned_people
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.queue_rules import SpeedUp
 from journeysim.journey.schema.shift_work import (
     COUNT_OR_NAMES,
     Contract,
-    Employee,
     Shift,
     adjust_shift_headcount,
     build_contract_shifts,
@@ -77,6 +77,8 @@ class RosterTable:
     lacking: Collection[date] = ()
     # For each employee, the day keys (as in ``absent``) on which the file shows leave or sickness.
     leave: Mapping[str, list[str]] = field(default_factory=dict)
+    # The map's employees who have no row, unless rows with other names may stand for them.
+    unlisted: Collection[str] = ()
 
     def dates_like(self, day: date) -> list[date]:
         """Return the roster file's dates that fall on the same weekday as ``day``, in ascending order."""
@@ -547,34 +549,36 @@ class StaffGroup(StrictModel):
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
         }
-        if table := self._named_table:
-            assert isinstance(self.count, RosterFile)
-            return adjust_shift_headcount(
-                {**shifts, **table.shifts_on(day)}, self._count_extra_staff(calendar, day) + self.count.more
-            )
-        if self.count is not None and not self.replaced_shifts:
+        if self.count is not None and not self.replaced_shifts and not self._named_table:
             return shifts
         if self.people and hours is not None and (names := self.list_on_contract(calendar, day)):
             derived = build_contract_shifts(self.people, calendar, day, hours)
             shifts = {name: shift for name, shift in derived.items() if name in names} | shifts
-        return adjust_shift_headcount(shifts, self._count_extra_staff(calendar, day))
+        more = self._count_extra_staff(calendar, day)
+        if table := self._named_table:
+            assert isinstance(self.count, RosterFile)
+            return adjust_shift_headcount({**shifts, **table.shifts_on(day)}, more + self.count.more)
+        return adjust_shift_headcount(shifts, more)
 
     def list_on_contract(self, calendar: Calendar, day: date) -> tuple[str, ...]:
         """Return the employees whose shifts in the calendar week of a date are derived from their contracts.
 
-        They are those whom no shift of that week names, unless they fill a count or shifts without names.
+        They are those for whom neither that week's shifts nor a roster file have a place. A ``count`` says
+        how many of them are on duty, so it leaves none.
         """
-        has_count = self._named_table or (self.count is not None and not self.replaced_shifts)
-        if not self.people or has_count:
+        table = self._named_table
+        if not self.people or (self.count is not None and not self.replaced_shifts and not table):
             return ()
-        if not self.is_planned(calendar, day):
+        if not table and not self.is_planned(calendar, day):
             return tuple(self.people)
         monday = day - timedelta(days=day.weekday())
-        return _list_unplanned_people(calendar, self.people, self.shifts, self._lent, monday)
+        names = list_unplanned_people(calendar, self.people, self.shifts, self._lent, self._leave, monday)
+        return tuple(name for name in names if name in table.unlisted) if table else names
 
     def follows_contracts(self, calendar: Calendar, day: date) -> bool:
         """Return whether all the shifts in the calendar week of a date are derived from contracts."""
-        return bool(self.list_on_contract(calendar, day)) and not self.is_planned(calendar, day)
+        is_planned = self._named_table or self.is_planned(calendar, day)
+        return not is_planned and bool(self.list_on_contract(calendar, day))
 
     def list_named_days(self) -> list[tuple[str, str]]:
         """Return each name in the group's shifts with each of its day keys. A roster file always applies."""
@@ -698,27 +702,6 @@ def _is_week_planned(
     return is_in_table or any(
         shift.is_worked_on(calendar, day) for day in week for shift in (shifts or {}).values()
     )
-
-
-@cache_by_identity(maxsize=4096, by_value=["monday"])
-def _list_unplanned_people(
-    calendar: Calendar,
-    people: Mapping[str, Employee],
-    shifts: Mapping[str, Shift] | None,
-    lent: Mapping[str, list[str]],
-    monday: date,
-) -> tuple[str, ...]:
-    """Return the employees for whom a week's shifts have no place. A shift's ``except`` is time off."""
-    week = [monday + timedelta(days=number) for number in range(DAYS_PER_WEEK)]
-
-    def is_in_week(keys: Iterable[str]) -> bool:
-        return any(calendar.holds(key, day) for key in keys for day in week)
-
-    own = (shifts or {}).values()
-    if any(shift.is_worked_on(calendar, day) for shift in own if not shift.names for day in week):
-        return ()
-    named = {name for shift in own if is_in_week(shift.keys) for name in shift.names}
-    return tuple(name for name in people if name not in named and not is_in_week(lent.get(name, ())))
 
 
 def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: OpeningHours) -> StepFunction:

@@ -275,6 +275,11 @@ class Shift(StrictModel):
         start = hours.minute(self.hours[0])
         return start, start + self.hours[1] - self.hours[0]
 
+    def compute_working_min(self, hours: OpeningHours) -> float:
+        """Return one employee's time at work, given the day's opening hours."""
+        spans = hours.spans if self.hours is None else (self.times(hours),)
+        return sum(end - start for start, end in spans) - (self.break_min or 0)
+
     def break_starts(self, hours: OpeningHours) -> range:
         """Return the possible start times of the shift's break, in minutes after midnight.
 

@@ -13,16 +13,14 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from journeysim.errors import Problem
 from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import format_weekdays_key
-from journeysim.journey.checks.shifts import IDLE_CONTRACTS, find_idle_employees
 from journeysim.journey.patching.edits import Edit
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift
-from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, overlaps_any
+from journeysim.journey.yaml.document import Document, Loc, get_entries, overlaps_any
 from journeysim.language import join_messages, join_names, lazy_format
 from journeysim.scenario.changes.hint_lines import format_path
 from journeysim.scenario.changes.replacements import Loss, Overreach
@@ -71,14 +69,6 @@ def find_roster_effects(edits: Sequence[Edit], journey: Journey, named: Sequence
                 yield from _find_kept_hours(loc, patches, weeks)
 
 
-def is_roster_effect(warning: Problem, effects: Sequence[Overreach]) -> bool:
-    """Return whether a map's warning about idle contracts only repeats the side effect of a change."""
-    paths = (loss.path for each in effects for loss in each.losses if loss.effect)
-    return warning.problem == IDLE_CONTRACTS and warning.path in {
-        format_loc((*path[:2], "shifts")) for path in paths if path[2:] == ("people",)
-    }
-
-
 def _get_roster(document: Document, name: str) -> dict[str, Any]:
     """Return the keys of a group that say who is on duty."""
     group = get_entries(document.data, "staff", name)
@@ -108,9 +98,7 @@ def _sum_week(group: StaffGroup | None, journey: Journey, monday: date) -> _Week
         counts = [*group.counted_on(journey.calendar, day, hours), (hours.close_min, 0)]
         week.counted += sum(count * (end - start) for (start, count), (end, _) in pairwise(counts)) / 60
         for shift in group.shifts_on(journey.calendar, day, hours).values():
-            spans = hours.spans if shift.hours is None else (shift.times(hours),)
-            length = (sum(end - start for start, end in spans) - (shift.break_min or 0)) / 60
-            week.in_shifts += shift.size * length
+            week.in_shifts += shift.size * shift.compute_working_min(hours) / 60
             week.names.update(shift.names)
     return week
 
@@ -147,20 +135,20 @@ def _find_kept_hours(loc: Loc, patches: Sequence[Patch], weeks: _Weeks) -> Itera
 def _find_lost_hours(
     loc: Loc, patches: Sequence[Patch], weeks: _Weeks, group: StaffGroup, journey: Journey
 ) -> Iterator[Overreach]:
-    """Yield each new shift with which employees lose all their hours of a week, but keep their contracts."""
+    """Yield each new shift without names that employees fill, instead of working their contract hours."""
     is_whole = any(each.parts in (["staff"], list(loc), [*loc, "shifts"]) for each in patches)
-    # Shifts that are stated whole are a new roster, in which those without names can have room for everybody.
-    names = find_idle_employees(journey, str(loc[1])) if is_whole else group.people or ()
     for before, after in weeks:
-        idle = [name for name in names if name in before.on_contract and name in before.names - after.names]
-        if idle:
+        moved = [name for name in before.on_contract if name in before.names - after.names]
+        moved = [name for name in moved if name in (group.people or ())]
+        # Shifts that are stated whole are a new roster, unless they leave somebody to their contract.
+        if moved and (after.on_contract or not is_whole):
             break
     else:
         return
     effect = lazy_format(
-        "takes {} off the roster despite their contracts, so that the group works {:.4g} instead of "
-        "{:.4g} hours a week",
-        join_names(idle),
+        "moves {} from their contract hours to a shift without names, so that the group works {:.4g} "
+        "instead of {:.4g} hours a week",
+        join_names(moved),
         after.total,
         before.total,
     )

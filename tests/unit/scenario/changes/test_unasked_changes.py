@@ -12,8 +12,6 @@ from journeysim.answer.recommendation import describe_verdict
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.errors import InputWarning
 from journeysim.journey.checks.duties import list_daily_work
-from journeysim.journey.checks.shifts import IDLE_CONTRACTS
-from journeysim.journey.load import parse_journey
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.language import use_language
 from journeysim.scenario.loading.revisions import apply_arguments
@@ -228,17 +226,18 @@ def sum_clerks_hours(option, day):
 @pytest.mark.parametrize(
     ("typed", "hours", "day", "added"),
     [
-        ("shifts.noon: {people: 1, on: mon-fri, hours: 11:00-14:00}", 15, date(2027, 1, 5), 3),
-        ("shifts: {noon: {people: 1, on: mon-fri, hours: 11:00-14:00}}", 15, date(2027, 1, 5), 3),
+        ("shifts.noon: {people: 1, on: mon-fri, hours: 11:00-14:00}", 33, date(2027, 1, 5), 3),
+        ("shifts: {noon: {people: 1, on: mon-fri, hours: 11:00-14:00}}", 33, date(2027, 1, 5), 3),
         ("shifts.early: {people: 2, on: fri-sat, hours: 09:00-11:00}", 8, date(2027, 1, 9), 4),
         ("shifts.help: {people: 1, on: every day}", 43, date(2027, 1, 9), 3),
-        ("shifts.once: {people: 1, on: 2027-02-13}", 3, date(2027, 2, 13), 3),
+        ("shifts.once: {people: 1, on: 2027-02-13}", 21, date(2027, 2, 13), 3),
     ],
 )
-def test_first_shift_takes_contracts_off_the_roster_and_the_offered_line_adds_it(typed, hours, day, added):
+def test_first_shift_is_filled_from_the_contracts_and_the_offered_line_adds_it(typed, hours, day, added):
     (found,) = load_contracts(read(f"staff.clerks.{typed}")).unasked_changes
+    moved = "Ida" if hours in (21, 33) else "Ida and Jon"
     assert found.to_document()["effect"] == (
-        "takes Ida and Jon off the roster despite their contracts, "
+        f"moves {moved} from their contract hours to a shift without names, "
         f"so that the group works {hours} instead of 36 hours a week"
     )
     line, journey = re.match(r"write (.*) instead", found.hint)[1], indent(CONTRACTS, "  ")
@@ -248,12 +247,12 @@ def test_first_shift_takes_contracts_off_the_roster_and_the_offered_line_adds_it
     assert after - before == added
 
 
-def test_shift_without_names_takes_off_those_who_followed_their_contracts_in_a_planned_week():
+def test_shift_without_names_is_filled_by_those_who_followed_their_contracts_in_a_planned_week():
     noon = {"staff.hosts.shifts.noon": {"people": 1, "on": "tue"}}
     shared = {"staff.hosts.people.Cy": 12}
     scenario = journeysim.what_if(read(CONTRACTS), {"Today": {}, "New": {"set": noon}}, set=shared)
     (found,) = scenario.unasked_changes
-    assert found.effect.startswith("takes Cy off")
+    assert found.effect.startswith("moves Cy from")
 
 
 @pytest.mark.parametrize(
@@ -282,51 +281,21 @@ touchpoints: {desk: {served_by: clerks, service_time: 5 min}}
 """
 
 
-def list_idle_warnings(shifts, more=""):
-    text = FULL_TIME.replace("37.5}", f"37.5}}, {more}shifts: {{{shifts}}}")
-    return [each for each in parse_journey(text).warnings if each.problem == IDLE_CONTRACTS]
-
-
 def load_full_time(change):
     return parse_scenario(
         f"scenario: S\njourney:{indent(FULL_TIME, '  ')}options: {{Today: {{}}, New: {{{change}}}}}"
     )
 
 
-@pytest.mark.parametrize(
-    ("shifts", "idle"),
-    [
-        ("extra: {people: 1, on: mon-fri}", "Ida, Jon"),
-        ("extra: {people: 1, on: 2027-02-10}", "Ida, Jon"),
-    ],
-)
-def test_shifts_without_a_place_for_everybody_draw_one_warning_in_a_map_or_an_option(shifts, idle):
-    (found,) = load_full_time(f"staff.clerks.shifts: {{{shifts}}}").unasked_changes
-    assert "off the roster" in found.effect
-    assert not [
-        each
-        for each in load_full_time(f"staff.clerks.shifts: {{{shifts}}}").warnings
-        if IDLE_CONTRACTS in each.problem
-    ]
-    (warning,) = list_idle_warnings(shifts)
-    assert warning.found == idle
-    for _ in idle.split(", "):
-        for each in list_idle_warnings(shifts):
-            shifts += f", {each.hint.partition('as in ')[2]}"
-    assert not list_idle_warnings(shifts)
+@pytest.mark.parametrize("on", ["mon-fri", "2027-02-10"])
+def test_whole_shifts_without_a_place_for_everybody_name_those_who_fill_them(on):
+    (found,) = load_full_time(f"staff.clerks.shifts: {{extra: {{people: 1, on: {on}}}}}").unasked_changes
+    assert found.effect.startswith("moves Ida from")
 
 
-@pytest.mark.parametrize(
-    ("shifts", "more"),
-    [
-        ("all: {people: 2, on: mon-fri, hours: 09:00-13:00}", ""),
-        ("all: {people: Ida, on: mon-fri}", ""),
-        ("all: {people: Ida, on: mon-fri}", "count: 1, "),
-        ("all: {people: Ida, on: 2027-02-08..2027-02-12}", "absent: {2027-02-08..2027-02-12: [Jon]}, "),
-    ],
-)
-def test_shifts_with_a_place_for_everybody_present_are_silent(shifts, more):
-    assert not list_idle_warnings(shifts, more)
+def test_whole_shifts_with_a_place_for_everybody_are_silent():
+    shifts = "staff.clerks.shifts: {all: {people: 2, on: mon-fri, hours: 09:00-13:00}}"
+    assert not load_full_time(shifts).unasked_changes
 
 
 def test_hint_does_not_drop_a_break_in_silence():

@@ -162,7 +162,7 @@ class DayLookups(QueueLookups):
         """
         if day not in self._daily_hours:
             meant = self.calendar.usual_week[day.weekday()] if is_weekday_placeholder(day) else day
-            written = get_value_for_date(self.hours.lines, self.calendar, meant)
+            written = self.calendar.get_written_hours(meant)
             self._daily_hours[day] = written, self.arrivals.factor_on(self.calendar, meant)
         hours, factor = self._daily_hours[day]
         return None if factor == 0 and self.arrivals.recorded is None else hours
