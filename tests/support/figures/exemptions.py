@@ -7,13 +7,9 @@ EXEMPTIONS = {
         r"\[changed_days\]": "the days that an option changes are not all days",
         r"hotline: (?!(number of )?hang-ups).* by (step|channel)": "steps count attempts, the total callers",
         r"(satisfaction|days at a step) by (step|channel)": "a score or a delay belongs to no one part",
-        r"app: (visits|volume|cases) by weekday": "the total spreads the weekend's visits over the open days",
         r"hotline: number of hang-ups by month": "stored only for the last attempt, as its label says",
         r"by state": "a customer can be in several states, or in none",
         r"cost per visit by step": "a visit can pass several steps, so `check_step_costs` adds the costs up",
-        r"branches: (visits|volume|calls|cases|overtime|number of .*) by (branch|step|staff)": (
-            "a branch has its own open days"
-        ),
         r"branches: queue length by (step|branch)": "the total is that of an average branch",
         r"longest .* by (queue )?wait": "a rare band covers only the replications that reach it",
     },

@@ -7,7 +7,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from journeysim.answer.estimates.asked_rows import LAST_ATTEMPT, OWN_DAYS, NarrowedRow, sort_places
+from journeysim.answer.estimates.asked_rows import (
+    BRANCH_SUM,
+    LAST_ATTEMPT,
+    OWN_DAYS,
+    NarrowedRow,
+    sort_places,
+)
 from journeysim.answer.estimates.calls import find_call_period
 from journeysim.answer.estimates.comparison import BY_WORD_OF_MOUTH, CLOSED_IN_TIME, SUCCESSES_IN_TIME
 from journeysim.answer.estimates.results import MetricKey
@@ -175,6 +181,8 @@ def _name_base(ranking: Ranking, row: Row) -> str:
         return _("{place} (to the last visit)")
     if row.base == LAST_ATTEMPT:
         return _("{place} (at the last attempt)")
+    if row.base == BRANCH_SUM:
+        return _("{place} (sum of the branches)")
     if row.base == OWN_DAYS:
         return _("{place} (on own open days)")
     if row.base == "visits" and row.figure.base == "queue":

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain
 
@@ -10,10 +10,11 @@ import numpy as np
 
 from journeysim.answer.estimates.asked_rows import OWN_DAYS
 from journeysim.answer.estimates.comparison import STAFF_HOURS
-from journeysim.answer.estimates.rows import Row, find_clear_options, get_scope
+from journeysim.answer.estimates.rows import get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, list_branch_maps
 from journeysim.answer.estimates.yearly.year import find_open_dates
+from journeysim.answer.short.daily_totals import list_daily_owners, sum_parts
 from journeysim.answer.short.replies import Reply
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
@@ -41,14 +42,9 @@ def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
     if any(level < 0 for row in reply.rows for level in row.levels.values()):
         return {}
     first, whole = reply.rows[0], reply.total
-    # The total does not cover a back office's files, or each branch's own days.
+    # The total does not cover a back office's files.
     has_other_base = any(row.key.scope == "work" for row in reply.rows)
-    if (
-        not whole
-        or whole.key.metric != first.key.metric
-        or has_other_base
-        or _do_branch_days_differ(card, reply)
-    ):
+    if not whole or whole.key.metric != first.key.metric or has_other_base:
         whole = sum_parts(card, reply.rows)
     return {option: level for option, level in whole.levels.items() if level > 0}
 
@@ -72,24 +68,6 @@ def explain_machines(card: Scorecard, reply: Reply) -> list[str]:
     if drop_machines(card, reply).rows == reply.rows:
         return []
     return [_("The total and the shares are those of people, without machines.")]
-
-
-def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:
-    """Return one row for several parts of an amount."""
-    first = parts[0]
-    levels = {name: float(np.nansum([row.levels[name] for row in parts])) for name in first.levels}
-    samples = {
-        name: each.with_values(np.nansum([row.samples[name].values for row in parts], axis=0))
-        for name, each in first.samples.items()
-    }
-    return replace(
-        first,
-        levels=levels,
-        reference=levels[card.baseline.name],
-        clear=find_clear_options(card, samples),
-        rising=frozenset(name for row in parts for name in row.rising),
-        samples=samples,
-    )
 
 
 def sharpen_total(reply: Reply) -> Reply:
@@ -116,7 +94,7 @@ def _iter_options_with_other_days(card: Scorecard, reply: Reply) -> Iterator[str
     if reply.total and reply.total.base == OWN_DAYS:
         length = len(card.run.scenario.baseline_option.days)
         yield from (name for name, option in card.definitions.items() if len(option.days) != length)
-    owners = _list_daily_owners(reply)
+    owners = list_daily_owners(reply.rows)
     if not (owners and card.has_market):
         return
     calendars = {name: find_open_dates(each.market) for name, each in card.definitions.items() if each.market}
@@ -128,16 +106,11 @@ def _iter_options_with_other_days(card: Scorecard, reply: Reply) -> Iterator[str
             yield option
 
 
-def _list_daily_owners(reply: Reply) -> set[str]:
-    """Return the name of each daily amount's place, or of the branch that it belongs to."""
-    return {row.key.name.partition(": ")[0] for row in reply.rows if row.is_daily}
-
-
 def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
     """Return a note if the parts of a daily amount are averages over other days than their total."""
     if not (reply.total and reply.rows[0].is_daily):
         return []
-    if are_summable(reply) and not _do_branch_days_differ(card, reply):
+    if are_summable(reply):
         return []
     if card.has_market or len({len(option.days) for option in card.definitions.values()}) == 1:
         return [_("Each part is an average over its own open days, so the parts do not add up to the total.")]
@@ -148,13 +121,3 @@ def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
             "Each part is an average over its own open days, but the total is per open day of {baseline}."
         )
     return [text.format(baseline=quote_name(card.baseline.name))]
-
-
-def _do_branch_days_differ(card: Scorecard, reply: Reply) -> bool:
-    """Return whether the parts are daily amounts of branches that some option opens on different days."""
-    owners = _list_daily_owners(reply)
-    for market in filter(None, (option.market for option in card.definitions.values())):
-        calendars = {frozenset(dates) for name, dates in find_open_dates(market).items() if name in owners}
-        if len(calendars - {frozenset()}) > 1:
-            return True
-    return False

@@ -34,6 +34,17 @@ MARKET = SHOP + (
     "start_date: 2027-01-15\n"
     "market: {customers: 400, months: 2, warm_up_months: 1}\n"
 )
+BRANCHES = SHOP + (
+    "parameter_sampling: central\n"
+    "market: {months: 1, warm_up_months: 1, branches: {North: {customers: 300}, South: {customers: 300}}}\n"
+    "set: {branches.North.hours.sun: 09:00-13:00}\n"
+)
+APP = WEEKS.replace(
+    "touchpoints: {till:",
+    "channels: {app: {hours: 00:00-24:00, out_of_hours_per_hour: 2}}\n"
+    "  needs: {buy: {share: 0.5, start: till}, pay: {share: 0.5, start: form}}\n"
+    "  touchpoints: {form: {channel: app, service_time: 3 min, next: leave}, till:",
+)
 
 
 def read_column(run, question, column="value", option="Saturday"):
@@ -101,6 +112,17 @@ def test_a_daily_figure_has_the_same_days_in_its_parts_and_its_total(words):
     assert total == pytest.approx(sum(weekdays) / 6)
 
 
+@pytest.mark.parametrize("words", ["visits", "cases", "staff cost per day"])
+def test_branches_with_different_open_days_make_their_total(words):
+    total, *branches = read_column(simulate(BRANCHES), f"{words} by branch").values()
+    assert total == pytest.approx(sum(branches))
+
+
+def test_the_total_of_an_apps_weekdays_counts_the_closed_days_too():
+    total, *weekdays = read_column(simulate(APP), "visits by weekday", option="Today").values()
+    assert total == pytest.approx(sum(weekdays) / 7)
+
+
 def test_a_month_gives_its_dates_unless_it_is_a_calendar_month():
     assert "NPS in month 2 (2027-02-15 to 03-14)" in read_table(simulate(MARKET).ask("nps by month"))
     assert read_column(simulate(MARKET), "wait by month", "period")["month 1"] == "2027-01-15 to 02-14"
@@ -116,6 +138,8 @@ def test_a_month_gives_its_dates_unless_it_is_a_calendar_month():
         (ODD_DAYS, "staff hours by weekday"),
         (ODD_DAYS, "staff hours by staff"),
         (WEEKS, "visits by weekday"),
+        (APP, "visits by weekday"),
+        (BRANCHES, "visits by branch"),
         (MARKET, "value lost by month"),
         (MARKET, "retention by month"),
         (MARKET, "successes by month"),

@@ -92,7 +92,7 @@ def test_largest_parts_and_the_rest_make_the_total(question):
         (NEEDS, "visits by weekday", 1, False),
         (NEEDS, "visits by hour", 0, True),
         (NEEDS, "wait by need", 0, False),
-        (TOWN, "visits by branch", 1, True),
+        (TOWN, "visits by branch", 0, True),
         (TOWN + "set: {margin_per_year: 300}", "value lost by reason", 0, False),
     ],
     ids=["weekdays", "hours", "means", "branches", "money"],
