@@ -237,6 +237,11 @@ class OptionTiming:
         """Whether the option changes our branches, and all of those changes end."""
         return self.map_span is not None and self.map_span.last != FOR_GOOD
 
+    def do_maps_end_by(self, last: date) -> bool:
+        """Return whether the option changes our branches on dates that it names, and none after a day."""
+        has_dates = any(each.own_dates for each in self.branches)
+        return has_dates and self.map_span is not None and self.map_span.last <= last
+
     @property
     def is_temporary(self) -> bool:
         """Whether the option has no long-term effect, because its changes end or fade."""

@@ -318,6 +318,12 @@ class GainDistribution:
         return (count + 1) / (self.sample_count + 2) >= _NEARLY_ALL_SHARE
 
 
+def round_amount(amount: float, width: float = 0.0) -> float:
+    """Round an amount to three digits, or to fewer if its confidence interval is this wide."""
+    half = width / 2 if width > 0 else 0.0
+    return Spread(amount, amount - half, amount + half).round_to_precision().mean
+
+
 def summarise_gains(
     gains: FloatArray,
     parameter_samples: pl.DataFrame,

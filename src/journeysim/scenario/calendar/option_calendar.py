@@ -70,10 +70,7 @@ class OptionCalendar:
     @cached_property
     def maps_end(self) -> bool:
         """Whether the option changes our branches, and only on simulated dates."""
-        has_dates = any(each.own_dates for each in self.timing.branches)
-        if not has_dates or self.option.processes != self.baseline.processes:  # a user's code never ends
-            return False
-        return self._ends(self.timing.map_span)
+        return not self._has_own_code and self.timing.do_maps_end_by(self._last_counted)
 
     @property
     def programmes_end(self) -> bool:
@@ -83,16 +80,14 @@ class OptionCalendar:
     @cached_property
     def ends(self) -> bool:
         """Whether all of the option's changes end in the simulated time. Its ``cost_per_year`` lasts."""
-        if not self.is_dated or self.option.processes != self.baseline.processes:
-            return False
-        return self._ends(self.timing.span)
+        return self.is_dated and not self._has_own_code and self._ends(self.timing.span)
 
     @cached_property
     def ends_while_compared(self) -> bool:
         """Whether all changes end in the three years over which options compete, even after a short run."""
-        has_dates = any(each.own_dates for each in self.timing.branches)
-        span = self.timing.span if has_dates and self.option.processes == self.baseline.processes else None
-        return self.ends or (span is not None and span.last <= self._last_of_npv)
+        if self.ends or self._has_own_code or not self.timing.do_maps_end_by(self._last_of_npv):
+            return self.ends
+        return self.timing.span is not None and self.timing.span.last <= self._last_of_npv
 
     @cached_property
     def acting_share(self) -> float:
@@ -135,6 +130,11 @@ class OptionCalendar:
         last = max([self._last_considered, *self.timing.branches[0].own_dates])
         earlier = sorted(day for day in written if day < start)
         return list(filter(self._is_named, [*list_dates(start, last + ONE_DAY), *earlier]))
+
+    @property
+    def _has_own_code(self) -> bool:
+        """Whether the option has other processes than the baseline. A user's code never ends."""
+        return self.option.processes != self.baseline.processes
 
     @property
     def _last_of_npv(self) -> date:

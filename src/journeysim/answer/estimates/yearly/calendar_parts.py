@@ -6,11 +6,11 @@ from collections import Counter
 from datetime import date, timedelta
 from typing import NamedTuple
 
-from journeysim.answer.estimates.yearly.year import find_open_dates
 from journeysim.branch.model.day_plan import is_open
 from journeysim.language import _
 from journeysim.market.settings import Market, add_months
 from journeysim.market.timing import list_dates
+from journeysim.scenario.calendar.option_calendar import collect_open_dates
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import WEEKDAYS
@@ -74,6 +74,4 @@ def count_calendar_days(option: Option) -> Counter[str]:
 
 def list_open_dates(option: Option) -> list[date]:
     """Return the simulated dates on which any of an option's branches is open, in order."""
-    if option.market is None:
-        return [day.date for day in option.days]
-    return sorted(set[date]().union(*find_open_dates(option.market).values()))
+    return sorted(collect_open_dates(option))
