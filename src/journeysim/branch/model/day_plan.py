@@ -605,7 +605,7 @@ def list_ordinary_days(journey: Journey, days: int | None) -> tuple[OpenDay, ...
 
 def is_open(journey: Journey, day: date) -> bool:
     """Return whether the branch is open on a date."""
-    return plan_day(journey, day) is not None
+    return journey.hours_on(day) is not None
 
 
 def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
