@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from journeysim.answer.metric_columns import MetricColumn, build_column, choose_decimals
-from journeysim.answer.remarks import format_horizon
+from journeysim.answer.remarks import format_simulated_time
 from journeysim.catalogue.metric_table import METRICS
 from journeysim.language import (
     _,
@@ -68,7 +68,7 @@ def format_run_count(scenario: Scenario) -> str:
     count = scenario.replications
     return translate_plural(
         "{runs} simulation of {span}", "{runs} simulations of {span}", max(count, 2)
-    ).format(runs=count, span=format_horizon(scenario))
+    ).format(runs=count, span=format_simulated_time(scenario))
 
 
 def metric_column(metric: str) -> MetricColumn:
