@@ -105,7 +105,8 @@ def test_commands_agree_or_say_why_not(name, tmp_path):
         assert ("82% in 30 s" if name == "guide-hotline" else "80% in ") in text
 
     varied = f"touchpoints.{VARIED.get(name, 'counter')}.service_time"
-    text, _ = reader.ask("sensitivity", f"--replications 2 --vary {varied}")
+    with mock.patch("journeysim.search.sensitivity_analysis.HYPERCUBE_SIZE", REPLICATIONS):
+        text, _ = reader.ask("sensitivity", f"--replications 2 --vary {varied}")
     assert "not an option's gain" in text
     assert "--option" in text
 

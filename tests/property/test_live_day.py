@@ -22,6 +22,7 @@ from journeysim.branch.model.day_plan import list_open_days
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import ENGINES, simulate_batches
 from journeysim.scenario.loading.scenario_loader import parse_scenario
+from journeysim.teach.npv_need import omit_npv
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -175,7 +176,7 @@ def test_an_option_with_processes_has_live_days_in_a_market(whole_days, monkeypa
     }
 
     def run():
-        scenario = parse_scenario(json.dumps(data))
+        scenario = omit_npv(parse_scenario(json.dumps(data)))
         return journeysim.run(scenario, processes={"Relief": [relieve]}, replications=1, jobs=1)
 
     live = run()

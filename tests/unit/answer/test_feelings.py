@@ -108,8 +108,9 @@ def test_such_an_option_is_shown_but_not_ranked(changes, reason, settings):
 
 @pytest.mark.slow
 def test_a_longer_promise_at_one_branch_is_not_ranked():
-    market = {"months": 3, "branches": {"North": {"customers": 1000}, "South": {"customers": 1000}}}
-    result = run({"set": {f"branches.North.{PROMISE}": "60 days"}}, market=market)
+    branches = {"North": {"customers": 1000}, "South": {"customers": 1000}}
+    market = {"months": 3, "warm_up_months": 3, "branches": branches}
+    result = run({"set": {f"branches.North.{PROMISE}": "60 days"}}, market=market, replications=1)
     assert get_scorecard(result).exclusions == {"A": Exclusion.ONLY_EXPECTATIONS}
 
 

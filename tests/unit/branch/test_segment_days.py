@@ -7,8 +7,8 @@ import polars as pl
 import pytest
 from numpy.testing import assert_allclose
 from tests.support.branch.days import simulate_test_batches
+from tests.support.market.small_markets import run_months
 
-import journeysim
 from journeysim import InputError, load_journey, load_scenario, what_if
 from journeysim.branch.demand.demand_shift import ExpectedVisits
 from journeysim.branch.model.day_differences import compare_day
@@ -166,7 +166,7 @@ def test_in_a_market_only_that_segment_comes_more_often():
     }
     branches = {"North": {"customers": 2000}, "South": {"customers": 1000}}
     market = {"branches": branches, "months": 1, "warm_up_months": 1}
-    run = journeysim.run(what_if(MAP, options, market=market, replications=2), jobs=1, progress=None)
+    run = run_months(what_if(MAP, options, market=market, replications=2))
 
     def count_visits(option, segment):
         rows = run.metrics.filter(option=option, scope="segment", name=segment, metric="visits_per_day")

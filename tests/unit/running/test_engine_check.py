@@ -14,6 +14,7 @@ from journeysim.branch.engines.steps import StepArrays
 from journeysim.errors import EngineMismatchError
 from journeysim.running import caches
 from journeysim.running.parallel.workers import CAN_FORK
+from journeysim.teach.npv_need import omit_npv
 
 JOURNEY = {
     "journey": "Counter",
@@ -43,6 +44,11 @@ BANK = MARKET | {"market": MARKET["market"] | {"branches": {"A": {"customers": 1
 
 
 def run(scenario, **arguments):
+    """Run a scenario. Only a saved market needs the months of its NPV, since the checked days come first."""
+    if (
+        isinstance(scenario, dict) and "market" in scenario and "out" not in arguments
+    ):  # the checked days come first
+        scenario = omit_npv(journeysim.load_scenario(scenario))
     return journeysim.run(scenario, **{"jobs": 1, "steps": False} | arguments)
 
 

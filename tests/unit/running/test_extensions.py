@@ -30,7 +30,7 @@ options: {Today: {}, More: {set: {staff.tellers: 3}}}
 """
 KINDS = {
     "branch": "days: 1\n",
-    "market": "market: {customers: 300, months: 1}\nparameter_sampling: central\n",
+    "market": "market: {customers: 300, months: 1, warm_up_months: 1}\nparameter_sampling: central\n",
     "variants": "days: 1\nvariants: {Usual: {}, Busy: {set: {arrivals.volume_factor: 1.5}}}\n",
 }
 

@@ -10,6 +10,7 @@ from tests.support.claims import DONE, claims, contact, work
 import journeysim
 from journeysim.errors import InputError
 from journeysim.journey.expected.withdrawals import compute_retained_share
+from journeysim.teach.npv_need import omit_npv
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 SLOW = {"work": work({"constant": "9 days"})}
@@ -56,7 +57,7 @@ def test_escalation_and_lateness_reach_the_market():
     }
     market = {"customers": 300, "months": 4, "warm_up_months": 1}
     scenario = {"scenario": "Late", "journey": journey, "market": market, "options": options}
-    run = journeysim.run(scenario, replications=2, jobs=1, progress=None)
+    run = journeysim.run(omit_npv(journeysim.load_scenario(scenario, replications=2)), jobs=1, progress=None)
     assert run["Felt"]["customers_end"] < run["Today"]["customers_end"]
     assert run["Escalate"]["customers_end"] > run["Felt"]["customers_end"]
     cases = run.cases.filter(outcome="closed")
