@@ -76,9 +76,7 @@ def sandbox(tmp_path_factory: pytest.TempPathFactory) -> Sandbox:
 @pytest.mark.filterwarnings("ignore:Starting with pandas version 4.0::lifelines.*")
 @pytest.mark.filterwarnings("ignore:datetime.datetime.utcnow::lifelines.*")
 @pytest.mark.usefixtures("with_reuse")
-def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox, monkeypatch: pytest.MonkeyPatch) -> None:
-    # Several pages simulate the README's example, which their reader would also do only once.
-    monkeypatch.setenv("JOURNEYSIM_CACHE_DIR", str(sandbox.folder / "cache"))
+def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
     shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
     names: dict[str, Any] = {"__name__": page}
     printed = ""
