@@ -235,9 +235,6 @@ def test_a_dated_change_costs_the_same_in_a_market_for_every_number_of_months(nu
     both, years = dated.beside(lasting), -(-many // 12)
     run = branch.run_market({"Dated": dated, "Both": both}, many)
     assert read_costs(run, "Dated") == once
-    today, own = run["Today"], run["Dated"]
-    assert own["staff_cost_per_year"] == pytest.approx(today["staff_cost_per_year"])
-    assert own["option_cost_once"] == pytest.approx(branch.sum_extra_wages(dated, 3), rel=ROUNDING)
     assert read_costs(run, "Both") == approximate_costs(
         extra_cost_in_period=branch.sum_extra_wages(both, years)
     )

@@ -22,6 +22,7 @@ from journeysim.explore.results import EffectRange, OptionFigures, Snapshot
 from journeysim.explore.verdict import Awaited, judge_what_if
 from journeysim.market.projection.checkpoint import Checkpoint
 from journeysim.running.tasks import BranchTask, build_branch_tasks
+from journeysim.scenario.calendar.option_calendar import find_calendar
 from journeysim.scenario.calendar.period import find_money_period
 from journeysim.scenario.options.building import count_our_customers
 from journeysim.scenario.scenario import Scenario
@@ -195,7 +196,7 @@ def _compute_annual_cost(scenario: Scenario, extra_wages: float) -> float:
     option, today = scenario.options[-1], scenario.baseline_option
     if not find_money_period(option, today).is_yearly:
         return nan
-    return option.cost_per_year + extra_wages
+    return option.cost_per_year + (0.0 if find_calendar(option, today).maps_end else extra_wages)
 
 
 def _sort(measurements: Iterable[Measurement]) -> list[Measurement]:
