@@ -8,6 +8,7 @@ import journeysim
 from journeysim.branch.model.day_plan import compute_daily_staff_cost
 from journeysim.cli.texts.read_back import read_back
 from journeysim.journey.checks.duties import list_daily_work
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 
@@ -67,16 +68,25 @@ DAY = {"shifts": {"day": {"people": 1, "on": "mon-fri"}}}
     [
         ({"people": {"Ida": 20, "Jon": 15}}, {1: 20, "Jon": 15}, 35),
         ({"people": {"Ida": 18, "Jon": 15}}, {1: 20, "Jon": 15}, 35),
+        ({"people": {"Jon": 5, "Ida": 20}}, {1: 20, "Jon": 5}, 25),
         ({"people": {"Ida": 10, "Jon": 10}}, {1: 20}, 20),
         ({"people": {"Ida": 10, "Jon": 10, "Kim": 5}}, {1: 20, "Kim": 5}, 25),
         ({"people": {"Ida": 20, "Jon": 15}, "absent": {PLANNED: ["Ida"]}}, {1: 20}, 35),
     ],
-    ids=["full", "nearly full", "shared", "shared and full", "standing in"],
+    ids=["full", "nearly full", "longest first", "shared", "shared and full", "standing in"],
 )
 def test_whoever_is_left_over_by_shifts_without_names_works_their_contract(clerks, hours, wages):
     data = make_map(**clerks)
     data["staff"]["clerks"] |= DAY
     assert measure_week(data) == (hours, wages)
+
+
+@pytest.mark.parametrize(("on", "idle"), [("mon", ["Jon"]), ("mon-fri", [])])
+def test_whoever_fills_only_a_short_shift_without_names_is_named_in_a_warning(on, idle):
+    data = make_map()
+    data["staff"]["clerks"]["shifts"] = {"day": {"people": 1, "on": on}}
+    warnings = journeysim.load_journey(data).warnings
+    assert [each.found for each in warnings if each.problem == IDLE_CONTRACTS] == idle
 
 
 def test_part_timers_share_a_place_in_a_short_week_too():

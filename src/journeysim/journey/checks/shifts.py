@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from datetime import date
 
+from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import describe_dates, describe_weekdays, format_weekdays_key
-from journeysim.journey.checks.duties import list_duties
+from journeysim.journey.checks.duties import list_daily_work, list_duties
 from journeysim.journey.expected.own_shifts import (
     find_file_queues,
     is_meant_for_closed_day,
@@ -16,7 +17,7 @@ from journeysim.journey.expected.own_shifts import (
 from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
-from journeysim.journey.schema.shift_work import Employee, Shift, to_day_keys
+from journeysim.journey.schema.shift_work import Employee, Shift, build_contract_shifts, to_day_keys
 from journeysim.journey.yaml.document import Loc
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.utils.units import MINUTES_PER_DAY, ONE_DAY
@@ -161,6 +162,78 @@ def _compute_unusable_hours(journey: Journey, employee: Employee, *, is_spread: 
         if (hours := journey.hours_on(day))
     )
     return round((contract_min - usable_min) / 60, 2)
+
+
+IDLE_CONTRACTS = gettext_noop(
+    "these employees fill the shifts without names, and are paid for many more hours than those have"
+)
+_MAX_IDLE_SHARE = 0.5
+"""Assumption: employees share the shifts without names if no more than this much of a contract is left."""
+
+
+def warn_of_idle_contracts(checker: MapChecker) -> None:
+    """Warn about each group whose shifts without names leave those who fill them mostly idle."""
+    journey = checker.journey
+    for group in journey.staff:
+        if idle := find_idle_employees(journey, group):
+            hint = lazy_format(
+                "to let the contracts give the roster, remove shifts and add any help under people; "
+                "to plan the whole roster, give each of them a shift too, as in {}",
+                _write_own_shift(journey, idle[0]),
+            )
+            checker.warn(("staff", group, "shifts"), IDLE_CONTRACTS, ", ".join(idle), hint)
+
+
+def find_idle_employees(journey: Journey, group: str) -> list[str]:
+    """Return a group's employees who fill a few short shifts without names, while others have no place."""
+    staff, calendar = journey.staff[group], journey.calendar
+    if not staff.people or not staff.shifts or isinstance(staff.count, RosterFile):
+        return []
+    shifts = (shift for each in journey.staff.values() for shift in (each.shifts or {}).values())
+    named = {name for shift in shifts for name in shift.names}
+    others = {name: each for name, each in staff.people.items() if name not in named}
+    if others:
+        for monday in sorted({day - day.weekday() * ONE_DAY for day in journey.open_dates}):
+            if not staff.is_planned(calendar, monday):
+                continue
+            on_contract = staff.list_on_contract(calendar, monday)
+            week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
+            for name, employee in others.items():
+                usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
+                if name not in on_contract and (
+                    days := sum(
+                        employee.compute_workable_min(calendar, day, hours) > 0
+                        and not staff.is_away(name, calendar, day)
+                        for day, hours in week.items()
+                    )
+                ):
+                    due[name] = 60 * employee.hours * days / max(usual, days)
+            places = [
+                [work for work in list_daily_work(journey, group, day) if isinstance(work.person, int)]
+                for day in week
+            ]
+            worked_min = sum(end - start for works in places for work in works for start, end in work.spans)
+            is_short = bool(on_contract) or len(due) > max(map(len, places), default=0)
+            if due and is_short and sum(due.values()) - worked_min > _MAX_IDLE_SHARE * min(due.values()):
+                return list(due)
+    return []
+
+
+def _write_own_shift(journey: Journey, name: str) -> str:
+    """Return the line for an employee's first shift of the week, as their contract would give it."""
+    calendar, people = journey.calendar, {name: journey.people[name]}
+    shifts = {
+        day.weekday(): shift
+        for day, hours in journey.hours_of(calendar.open_weekdays).items()
+        for shift in build_contract_shifts(people, calendar, day, hours).values()
+    }
+    written: dict[str, object] = {"people": [name], "on": list(to_day_keys(people[name].on))}
+    if shifts:  # unless the employee works only on certain dates
+        first = shifts[min(shifts)]
+        written = first.written | {
+            "on": format_weekdays_key(sorted(day for day in shifts if shifts[day] == first))
+        }
+    return f"{name}: {format_inline_value(written)}"
 
 
 def warn_of_untouched_files(checker: MapChecker) -> None:

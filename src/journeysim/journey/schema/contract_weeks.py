@@ -28,7 +28,7 @@ def list_unplanned_people(
 ) -> tuple[str, ...]:
     """Return the employees for whom a week's shifts have no place. A shift's ``except`` is time off.
 
-    Those whom no shift names fill the places without names, in the order of ``people``.
+    Those whom no shift names fill the places without names, the longest contracts first.
     """
     week = [monday + timedelta(days=number) for number in range(DAYS_PER_WEEK)]
     own = list((shifts or {}).values())
@@ -39,7 +39,7 @@ def list_unplanned_people(
     if not places:
         return tuple(others)
     unplanned = []
-    for name in others:
+    for name in sorted(others, key=lambda name: -people[name].hours):
         away = _list_days(calendar, leave.get(name, ()), week)
         due_min = _compute_due_min(calendar, people[name], [day for day in week if day not in away])
         if not due_min:
@@ -49,7 +49,7 @@ def list_unplanned_people(
             free_min -= due_min
         else:
             unplanned.append(name)
-    return tuple(unplanned)
+    return tuple(name for name in others if name in unplanned)
 
 
 def _list_days(calendar: Calendar, keys: Iterable[str], week: Sequence[date]) -> set[date]:

@@ -13,14 +13,16 @@ from typing import Any
 
 from pydantic import ValidationError
 
+from journeysim.errors import Problem
 from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import format_weekdays_key
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS
 from journeysim.journey.patching.edits import Edit
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import Patch
 from journeysim.journey.schema.servers import RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift
-from journeysim.journey.yaml.document import Document, Loc, get_entries, overlaps_any
+from journeysim.journey.yaml.document import Document, Loc, format_loc, get_entries, overlaps_any
 from journeysim.language import join_messages, join_names, lazy_format
 from journeysim.scenario.changes.hint_lines import format_path
 from journeysim.scenario.changes.replacements import Loss, Overreach
@@ -67,6 +69,14 @@ def find_roster_effects(edits: Sequence[Edit], journey: Journey, named: Sequence
             yield from _find_lost_hours(loc, patches, weeks, new, journey)
             if not overlaps_any((*loc, "count"), named):
                 yield from _find_kept_hours(loc, patches, weeks)
+
+
+def is_roster_effect(warning: Problem, effects: Sequence[Overreach]) -> bool:
+    """Return whether a map's warning about idle contracts only repeats the side effect of a change."""
+    paths = (loss.path for each in effects for loss in each.losses if loss.effect)
+    return warning.problem == IDLE_CONTRACTS and warning.path in {
+        format_loc((*path[:2], "shifts")) for path in paths if path[2:] == ("people",)
+    }
 
 
 def _get_roster(document: Document, name: str) -> dict[str, Any]:

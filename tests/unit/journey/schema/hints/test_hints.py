@@ -352,6 +352,7 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
     "{}, and a wait belongs on the route to the next step, as in {}": (in_conversation, ["delay: 2 days, next: s1", TELLER], ["next: {to: s1, after: 2 days}", TELLER]),
     "service_time is time at work, without the wait in the queue; at {} hours a day, write {}": (beside_file, "served_by: clerks, service_time: 1 working day", "served_by: clerks, service_time: 8 h"),
     "a step without staff also runs at night and at weekends; at 5 working days a week, write {}": (beside_file, "service_time: 5 working days", "service_time: 7 days"),
+    "to let the contracts give the roster, remove shifts and add any help under people; to plan the whole roster, give each of them a shift too, as in {}": (at_top, "staff: {tellers: {people: {Al: 30, Bo: 30}, shifts: {all: {people: 1, on: mon}}}}", "staff: {tellers: {people: {Al: 30, Bo: 30}}}"),
     "if this step serves them, add blame: product to it; if they walk away unserved, end their route as in {}, and add {} under outcomes": (in_step, "channel: phone", "channel: phone, blame: product"),
     "for example 2 days": (in_map, [(LEAVE, "{to: adviser, after: []}")], [(LEAVE, "{to: adviser, after: 2 days}")]),
     "add - {to: leave}": (in_map, [(LAST_RULE, "")], []),
