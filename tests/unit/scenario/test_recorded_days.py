@@ -18,7 +18,8 @@ from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey.load import load_journey
 from journeysim.roster.map_file import write_shifts
-from journeysim.scenario.loading.scenario_loader import load_scenario, scenario_from_journey
+from journeysim.scenario.calendar.option_calendar import find_calendar
+from journeysim.scenario.loading.scenario_loader import load_scenario, scenario_from_journey, what_if
 from journeysim.search.ranking import reload_scenario
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 
@@ -391,3 +392,15 @@ def test_only_a_closed_date_of_the_log_is_drawn_again(path):
         for day in days
     )
     assert draws == pytest.approx({(0, 0): 200, (1, 0): 100, (1, 2): 100, (2, 2): 200}, abs=35)
+
+
+@pytest.mark.parametrize(
+    ("dates", "is_replayed"),
+    [("2027-03-02", True), ("2027-06-01..2027-06-30", False)],
+    ids=["logged", "June"],
+)
+def test_an_option_on_dates_that_the_log_lacks_gets_the_typical_days(path, dates, is_replayed):
+    scenario = what_if(path, {"Today": {}, "Help": {f"staff.tellers.more.{dates}": 1}})
+    today, helped = scenario.options
+    assert bool(today.journey.arrivals.recorded) == is_replayed
+    assert find_calendar(helped, today).changed_dates
