@@ -102,3 +102,24 @@ def test_a_budget_says_when_its_money_is_spent(option, spent, gain, used):
 def test_a_default_year_still_gets_suggestions():
     year = load(settings="set: {hours.tue-fri: 09:00-11:00}")
     assert _build_suggestion_scenario(journeysim.run(year, jobs=1, steps=False)) is not None
+
+
+def load_sales(option):
+    sales = MAP.replace("5 min}}", "5 min, outcome: sold}}\n  outcomes: {sold: {kind: success, value: 50}}")
+    return parse_scenario(f"{sales}options: {{Today: {{}}, Plan: {option}}}")
+
+
+@pytest.mark.slow
+def test_an_irrelevant_input_does_not_move_the_gain_of_a_change_that_ends():
+    result = sensitivity(load_sales(DECEMBER), option="Plan", vary=["staff.tellers.attentive_share"], jobs=1)
+    (swing,) = result.swings
+    assert [end.change.difference for end in (swing.low, swing.high)] == [0, 0]
+
+
+@pytest.mark.slow
+def test_best_compares_and_confirms_a_change_that_ends_on_one_basis():
+    result = best(load_sales(DECEMBER), "net_value_per_day", max_replications=5, jobs=1)
+    today, plan = (each.mean for each in result.candidates)
+    usual, own = (each.metrics["net_value_per_day"].mean for each in result.fresh.options)
+    assert plan - today == pytest.approx((own - usual) / 3, rel=0.5)
+    assert "spread over three years" in flatten(result)
