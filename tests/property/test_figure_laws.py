@@ -139,10 +139,11 @@ def test_the_parts_of_a_narrower_question_make_its_total():
     violations = []
     for word, limit, by in product(words, limits, parts):
         split, alone = answers[word, f"{limit} by {by}", "Today"], answers[word, limit, "Today"]
+        has_closed_days = is_exempt("word", f"app: {word} by {by}")  # the map has an app
         found = (
             *laws.check_possible(split),
             *laws.check_parts(word, by, split, split.total),
-            *laws.check_word(word, split.total, alone.total),
+            *(() if has_closed_days else laws.check_word(word, split.total, alone.total)),
         )
         violations += [f"{word} {limit} by {by}: {figures}" for figures in found]
     assert violations == []

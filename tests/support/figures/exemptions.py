@@ -10,6 +10,9 @@ EXEMPTIONS = {
         r"hotline: number of hang-ups by month": "stored only for the last attempt, as its label says",
         r"by state": "a customer can be in several states, or in none",
         r"cost per visit by step": "a visit can pass several steps, so `check_step_costs` adds the costs up",
+        r"branches: (visits|volume|calls|cases|overtime|number of .*) by (step|staff)": (
+            "a branch has its own open days"
+        ),
         r"branches: queue length by (step|branch)": "the total is that of an average branch",
         r"longest .* by (queue )?wait": "a rare band covers only the replications that reach it",
     },
@@ -23,6 +26,7 @@ EXEMPTIONS = {
         r"longest .* by month": "the longest grows with the days that the run has in a month",
     },
     "word": {
+        r"app: (visits|volume|cases) by weekday": "a daily total has the closed days too, as labelled",
         r"saturday: .* by weekday .* Saturday": "a daily total has the option's own open days, as labelled",
         r"(staff hours|successes) by month": "the total of the months names its own period",
         r"hotline: number of hang-ups by (segment|weekday)": "of the last attempt, as its label says",

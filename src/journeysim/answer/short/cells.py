@@ -8,7 +8,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from journeysim.answer.estimates.asked_rows import (
-    BRANCH_SUM,
+    ALL_DAYS,
+    BANK_DAYS,
     LAST_ATTEMPT,
     OWN_DAYS,
     NarrowedRow,
@@ -181,8 +182,10 @@ def _name_base(ranking: Ranking, row: Row) -> str:
         return _("{place} (to the last visit)")
     if row.base == LAST_ATTEMPT:
         return _("{place} (at the last attempt)")
-    if row.base == BRANCH_SUM:
-        return _("{place} (sum of the branches)")
+    if row.base == BANK_DAYS:
+        return _("{place} (per open day of the bank)")
+    if row.base == ALL_DAYS:
+        return _("{place} (with closed days)")
     if row.base == OWN_DAYS:
         return _("{place} (on own open days)")
     if row.base == "visits" and row.figure.base == "queue":

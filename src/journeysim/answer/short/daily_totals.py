@@ -1,44 +1,56 @@
-"""The total of a daily amount's parts, which counts the same days as they do."""
+"""The parts of a daily amount and their total, which must count the same days."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 import numpy as np
 
-from journeysim.answer.estimates.asked_rows import BRANCH_SUM, OWN_DAYS, find_rows
+from journeysim.answer.estimates.asked_rows import ALL_DAYS, BANK_DAYS, OWN_DAYS
 from journeysim.answer.estimates.rows import Row, find_clear_options
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.yearly.year import find_open_dates
+from journeysim.scenario.calendar.option_calendar import collect_open_dates
 from journeysim.scenario.questions.measures import DAY_DIMENSIONS
-from journeysim.scenario.questions.parsing import Question
 from journeysim.scenario.scenario import has_channels
 
 
-def match_days(card: Scorecard, whole: Question, total: Row, parts: Sequence[Row]) -> Row:
-    """Return a stored total, which ``whole`` asks for, over the days that its parts count."""
+def match_days(card: Scorecard, total: Row, parts: Sequence[Row]) -> tuple[Row, list[Row]]:
+    """Return a stored total and its parts over the same days."""
     if _has_own_days(card, parts[0]):
         usual = len(card.run.scenario.baseline_option.days)
         factors = {name: usual / len(option.days) for name, option in card.definitions.items()}
-        total = total.scale(card.baseline.name, factors)
-        return replace(total, clear=find_clear_options(card, total.samples), base=OWN_DAYS)
-    if total.is_daily and _do_branch_days_differ(card, parts):
-        branches = find_rows(card, whole._replace(figures=(total.key.metric,), part="branch"))
-        if branches:
-            return replace(sum_parts(card, branches), key=total.key, base=BRANCH_SUM)
-    return total
+        return _rescale(card, total, factors, OWN_DAYS), list(parts)
+    if parts[0].key.scope == "branch" and do_branch_days_differ(card, parts):
+        return total, [_spread_over_bank_days(card, each) for each in parts]
+    return total, list(parts)
 
 
-def name_days(card: Scorecard, dimension: str, total: Row, parts: Sequence[Row]) -> Row:
-    """Return a total of the records, whose label says so if it counts other days than the usual row."""
-    if not (parts and total.is_daily):
-        return total
-    if _has_own_days(card, parts[0]) or (dimension in DAY_DIMENSIONS and has_channels(card.run.scenario)):
-        return replace(total, base=OWN_DAYS)
-    if dimension == "branch" and _do_branch_days_differ(card, parts):
-        return replace(total, base=BRANCH_SUM)
-    return total
+def name_days(card: Scorecard, dimension: str, total: Row, parts: Sequence[Row]) -> tuple[Row, list[Row]]:
+    """Return a total of the records and its parts, whose labels say if they count unusual days."""
+    if parts and total.is_daily:
+        if dimension in DAY_DIMENSIONS and has_channels(card.run.scenario):
+            return replace(total, base=ALL_DAYS), list(parts)
+        if _has_own_days(card, parts[0]):
+            return replace(total, base=OWN_DAYS), list(parts)
+        if dimension == "branch" and do_branch_days_differ(card, parts):
+            return total, [replace(each, base=BANK_DAYS) for each in parts]
+    return total, list(parts)
+
+
+def _spread_over_bank_days(card: Scorecard, part: Row) -> Row:
+    factors = {}
+    for name, option in card.definitions.items():
+        assert option.market is not None
+        own = find_open_dates(option.market).get(part.key.name, ())
+        factors[name] = len(own) / len(collect_open_dates(option))
+    return _rescale(card, part, factors, BANK_DAYS)
+
+
+def _rescale(card: Scorecard, row: Row, factors: Mapping[str, float], base: str) -> Row:
+    row = row.scale(card.baseline.name, factors)
+    return replace(row, clear=find_clear_options(card, row.samples), base=base)
 
 
 def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:
@@ -70,7 +82,7 @@ def _has_own_days(card: Scorecard, part: Row) -> bool:
     return part.is_daily and part.key.scope == "day" and not card.has_market and len(lengths) > 1
 
 
-def _do_branch_days_differ(card: Scorecard, parts: Sequence[Row]) -> bool:
+def do_branch_days_differ(card: Scorecard, parts: Sequence[Row]) -> bool:
     """Return whether the parts are daily amounts of branches that some option opens on different days."""
     owners = list_daily_owners(parts)
     for market in filter(None, (option.market for option in card.definitions.values())):
