@@ -86,7 +86,8 @@ def _remove_unknown_names(rows: Sequence[RosterRow], known_words: Collection[str
             if not words.isdisjoint(known_words)
         ]
         leave = row.leave if labels else frozenset()
-        if leave or any(row.hours.values()):
+        # Days off are kept too, because an employee without a row would work their contract.
+        if (labels and row.hours) or any(row.hours.values()):
             number = numbers.setdefault(row.labels, len(numbers) + 1)
             people.append(row._replace(labels=(*labels, f"{_UNNAMED} {number}"), leave=leave))
     return people

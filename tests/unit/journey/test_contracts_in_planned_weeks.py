@@ -96,6 +96,7 @@ def test_part_timers_share_a_place_in_a_short_week_too():
     assert measure_week(data)[0] == {1: 8}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("row", "hours", "wages"),
     [("", {"Ida": 10, "Jon": 15}, 25), ("Jon,off,off,off,off,off\n", {"Ida": 10}, 25)],
@@ -109,6 +110,9 @@ def test_whoever_has_no_row_in_a_roster_file_works_their_contract(row, hours, wa
     data = make_map(count={"file": "roster.csv"})
     del data["staff"]["clerks"]["shifts"]
     assert measure_week(data) == (hours, wages)
+    saved = journeysim.run(journeysim.what_if(data, days=1, replications=1), out="runs", jobs=1).folder
+    reloaded = journeysim.load_scenario(saved / "scenario.yaml").baseline_option.journey
+    assert {work.person for work in list_daily_work(reloaded, "clerks", MONDAY)} == hours.keys()
 
 
 def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
