@@ -404,3 +404,10 @@ def test_an_option_on_dates_that_the_log_lacks_gets_the_typical_days(path, dates
     today, helped = scenario.options
     assert bool(today.journey.arrivals.recorded) == is_replayed
     assert find_calendar(helped, today).changed_dates
+
+
+@pytest.mark.slow
+def test_a_saved_run_on_dates_that_the_log_lacks_loads_again(path):
+    options = {"Today": {}, "Help": {"staff.tellers.more.2027-06-01": 1}}
+    saved = run(what_if(path, options, replications=1), out=path.parent / "runs", jobs=1, steps=False)
+    assert load_scenario(saved.folder / "scenario.yaml").baseline_option.simulates_year
