@@ -222,6 +222,7 @@ def test_spared_visits_meet_the_same_needs_and_free_time():
     assert read_fewer_served(both) == pytest.approx(0.25 * 80, rel=0.15)
 
 
+@pytest.mark.slow
 def test_newcomers_are_counted_as_those_who_stay():
     result = run({"Campaign": {"new_customers": 100}}, {}, MARKET | {"months": 6, "churn_per_year": "30%"})
     staying = int(re.search(r"(\d+) more newcomers stay", read_verdict(result))[1])

@@ -102,6 +102,7 @@ def test_a_negative_cost_is_read_back_as_a_saving():
     assert describe_costs(plan) == ["saves 900 EUR a year"]
 
 
+@pytest.mark.slow
 def test_closing_a_branch_gets_no_note_on_its_paid_time():
     market = {
         "months": 3,
