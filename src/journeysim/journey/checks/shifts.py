@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 
 from journeysim.errors import format_inline_value
@@ -192,31 +192,38 @@ def find_idle_employees(journey: Journey, group: str) -> list[str]:
     shifts = (shift for each in journey.staff.values() for shift in (each.shifts or {}).values())
     named = {name for shift in shifts for name in shift.names}
     others = {name: each for name, each in staff.people.items() if name not in named}
-    if others:
-        for monday in sorted({day - day.weekday() * ONE_DAY for day in journey.open_dates}):
-            if not staff.is_planned(calendar, monday):
-                continue
-            on_contract = staff.list_on_contract(calendar, monday)
-            week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
-            for name, employee in others.items():
-                usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
-                if name not in on_contract and (
-                    days := sum(
-                        employee.compute_workable_min(calendar, day, hours) > 0
-                        and not staff.is_away(name, calendar, day)
-                        for day, hours in week.items()
-                    )
-                ):
-                    due[name] = 60 * employee.hours * days / max(usual, days)
-            places = [
-                [work for work in list_daily_work(journey, group, day) if isinstance(work.person, int)]
-                for day in week
-            ]
-            worked_min = sum(end - start for works in places for work in works for start, end in work.spans)
-            is_short = bool(on_contract) or len(due) > max(map(len, places), default=0)
-            if due and is_short and sum(due.values()) - worked_min > _MAX_IDLE_SHARE * min(due.values()):
-                return list(due)
+    mondays = sorted({day - day.weekday() * ONE_DAY for day in journey.open_dates}) if others else []
+    for monday in mondays:
+        if staff.is_planned(calendar, monday) and (
+            idle := _find_idle_in_week(journey, group, others, monday)
+        ):
+            return idle
     return []
+
+
+def _find_idle_in_week(
+    journey: Journey, group: str, others: Mapping[str, Employee], monday: date
+) -> list[str]:
+    """Return `find_idle_employees` for one planned week, given the employees whom no shift names."""
+    staff, calendar = journey.staff[group], journey.calendar
+    on_contract = staff.list_on_contract(calendar, monday)
+    week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
+    for name, employee in others.items():
+        usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
+        days = sum(
+            employee.compute_workable_min(calendar, day, hours) > 0 and not staff.is_away(name, calendar, day)
+            for day, hours in week.items()
+        )
+        if days and name not in on_contract:
+            due[name] = 60 * employee.hours * days / max(usual, days)
+    places = [
+        [work for work in list_daily_work(journey, group, day) if isinstance(work.person, int)]
+        for day in week
+    ]
+    worked_min = sum(end - start for works in places for work in works for start, end in work.spans)
+    is_short = bool(on_contract) or len(due) > max(map(len, places), default=0)
+    is_idle = bool(due) and sum(due.values()) - worked_min > _MAX_IDLE_SHARE * min(due.values())
+    return list(due) if is_short and is_idle else []
 
 
 def _write_own_shift(journey: Journey, name: str) -> str:
