@@ -99,7 +99,10 @@ def test_part_timers_share_a_place_in_a_short_week_too():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("row", "hours", "wages"),
-    [("", {"Ida": 10, "Jon": 15}, 25), ("Jon,off,off,off,off,off\n", {"Ida": 10}, 25)],
+    [
+        ("", {"Ida": 10, "Jon": 15}, 25),
+        ("Jon,off,off,off,off,off\n", {"Ida": 10}, 25),
+    ],
     ids=["no row", "days off"],
 )
 def test_whoever_has_no_row_in_a_roster_file_works_their_contract(row, hours, wages, tmp_path, monkeypatch):
@@ -115,6 +118,22 @@ def test_whoever_has_no_row_in_a_roster_file_works_their_contract(row, hours, wa
     assert {work.person for work in list_daily_work(reloaded, "clerks", MONDAY)} == hours.keys()
 
 
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore:.*not in the map")
+def test_an_unknown_name_in_a_roster_file_stands_for_one_employee_without_a_row(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "roster.csv").write_text(
+        f"Name,Mon,Tue,Wed,Thu,Fri\nIda{',09:00-11:00' * 5}\nJohn{',10:00-13:00' * 5}\n", encoding="utf-8"
+    )
+    data = make_map(count={"file": "roster.csv"}, people={"Ida": 10, "Jon": 15, "Kim": 5})
+    del data["staff"]["clerks"]["shifts"]
+    hours, wages = measure_week(data)
+    assert (sum(hours.values()), hours["Kim"], wages) == (30, 5, 30)
+    saved = journeysim.run(journeysim.what_if(data, days=1, replications=1), out="runs", jobs=1).folder
+    reloaded = journeysim.load_scenario(saved / "scenario.yaml").baseline_option.journey
+    assert {work.person for work in list_daily_work(reloaded, "clerks", MONDAY)} == hours.keys()
+
+
 def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
     shifts = {"early": EARLY | {"on": "2027-03-01"}, "late": {"people": ["Jon"], "on": "2027-03-08"}}
     journey = journeysim.load_journey(make_map(shifts))
@@ -124,8 +143,9 @@ def test_a_day_without_shifts_is_staffed_by_those_who_have_none_that_week():
     assert at_work == [["Jon"], ["Ida"], ["Ida", "Jon"]]
 
 
-def test_check_says_who_follows_a_contract():
+def test_check_says_who_follows_a_contract_and_does_not_warn():
     journey = journeysim.load_journey(make_map({"early": EARLY | {"on": "mon-fri"}}))
+    assert not [each for each in journey.warnings if each.problem == IDLE_CONTRACTS]
     assert [line.text for line in read_back(journey, None, ())["staff"] if "a week" in line.text] == [
         "clerks, Ida: 10 hours a week",
         "clerks, Jon: 15 hours a week; hours spread evenly in weeks without a shift",

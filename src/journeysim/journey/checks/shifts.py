@@ -8,19 +8,20 @@ from datetime import date
 from journeysim.errors import format_inline_value
 from journeysim.journey.calendar.days import format_span, is_weekday_term, parse_day_terms
 from journeysim.journey.checks.day_texts import describe_dates, describe_weekdays, format_weekdays_key
-from journeysim.journey.checks.duties import list_daily_work, list_duties
+from journeysim.journey.checks.duties import list_duties
 from journeysim.journey.expected.own_shifts import (
     find_file_queues,
     is_meant_for_closed_day,
     list_groups_with_own_shifts,
 )
+from journeysim.journey.schema.contract_weeks import MIN_USED_SHARE, compute_due_min, count_places
 from journeysim.journey.schema.hints.problems import MapChecker
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.shift_work import Employee, Shift, build_contract_shifts, to_day_keys
 from journeysim.journey.yaml.document import Loc
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.utils.units import MINUTES_PER_DAY, ONE_DAY
+from journeysim.utils.units import DAYS_PER_WEEK, MINUTES_PER_DAY, ONE_DAY
 
 LOST_SHIFT_MESSAGE = gettext_noop("this shift is not worked on {}, when the branch is closed")
 _OWN_SHIFTS_HINT = gettext_noop(
@@ -167,8 +168,6 @@ def _compute_unusable_hours(journey: Journey, employee: Employee, *, is_spread: 
 IDLE_CONTRACTS = gettext_noop(
     "these employees fill the shifts without names, and are paid for many more hours than those have"
 )
-_MAX_IDLE_SHARE = 0.5
-"""Assumption: employees share the shifts without names if no more than this much of a contract is left."""
 
 
 def warn_of_idle_contracts(checker: MapChecker) -> None:
@@ -187,7 +186,7 @@ def warn_of_idle_contracts(checker: MapChecker) -> None:
 def find_idle_employees(journey: Journey, group: str) -> list[str]:
     """Return a group's employees who fill a few short shifts without names, while others have no place."""
     staff, calendar = journey.staff[group], journey.calendar
-    if not staff.people or not staff.shifts or isinstance(staff.count, RosterFile):
+    if not staff.people or not staff.shifts or staff.count is not None:
         return []
     shifts = (shift for each in journey.staff.values() for shift in (each.shifts or {}).values())
     named = {name for shift in shifts for name in shift.names}
@@ -207,22 +206,16 @@ def _find_idle_in_week(
     """Return `find_idle_employees` for one planned week, given the employees whom no shift names."""
     staff, calendar = journey.staff[group], journey.calendar
     on_contract = staff.list_on_contract(calendar, monday)
-    week, due = journey.hours_of(monday + number * ONE_DAY for number in range(7)), {}
-    for name, employee in others.items():
-        usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
-        days = sum(
-            employee.compute_workable_min(calendar, day, hours) > 0 and not staff.is_away(name, calendar, day)
-            for day, hours in week.items()
-        )
-        if days and name not in on_contract:
-            due[name] = 60 * employee.hours * days / max(usual, days)
-    places = [
-        [work for work in list_daily_work(journey, group, day) if isinstance(work.person, int)]
-        for day in week
-    ]
-    worked_min = sum(end - start for works in places for work in works for start, end in work.spans)
-    is_short = bool(on_contract) or len(due) > max(map(len, places), default=0)
-    is_idle = bool(due) and sum(due.values()) - worked_min > _MAX_IDLE_SHARE * min(due.values())
+    week = [monday + number * ONE_DAY for number in range(DAYS_PER_WEEK)]
+    due = {
+        name: compute_due_min(calendar, each, [day for day in week if not staff.is_away(name, calendar, day)])
+        for name, each in others.items()
+        if name not in on_contract
+    }
+    due = {name: minutes for name, minutes in due.items() if minutes}
+    places, worked_min = count_places(calendar, list((staff.shifts or {}).values()), week)
+    is_short = bool(on_contract) or len(due) > places
+    is_idle = bool(due) and sum(due.values()) - worked_min > (1 - MIN_USED_SHARE) * min(due.values())
     return list(due) if is_short and is_idle else []
 
 

@@ -10,7 +10,7 @@ from journeysim.journey.schema.shift_work import Employee, Shift
 from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import DAYS_PER_WEEK
 
-_MIN_USED_SHARE = 0.5
+MIN_USED_SHARE = 0.5
 """Assumption: part-timers share a place without a name if it still has this much of their hours."""
 
 DaysByName = Mapping[str, list[str]]
@@ -35,16 +35,16 @@ def list_unplanned_people(
     named = {name for shift in own if _list_days(calendar, shift.keys, week) for name in shift.names}
     others = [name for name in people if name not in named]
     others = [name for name in others if not _list_days(calendar, lent.get(name, ()), week)]
-    places, free_min = _count_places(calendar, own, week)
+    places, free_min = count_places(calendar, own, week)
     if not places:
         return tuple(others)
     unplanned = []
     for name in sorted(others, key=lambda name: -people[name].hours):
         away = _list_days(calendar, leave.get(name, ()), week)
-        due_min = _compute_due_min(calendar, people[name], [day for day in week if day not in away])
+        due_min = compute_due_min(calendar, people[name], [day for day in week if day not in away])
         if not due_min:
             continue
-        if places > 0 or free_min >= _MIN_USED_SHARE * due_min:
+        if places > 0 or free_min >= MIN_USED_SHARE * due_min:
             places -= 1
             free_min -= due_min
         else:
@@ -56,7 +56,7 @@ def _list_days(calendar: Calendar, keys: Iterable[str], week: Sequence[date]) ->
     return {day for key in keys for day in week if calendar.holds(key, day)}
 
 
-def _count_places(calendar: Calendar, shifts: Sequence[Shift], week: Sequence[date]) -> tuple[int, float]:
+def count_places(calendar: Calendar, shifts: Sequence[Shift], week: Sequence[date]) -> tuple[int, float]:
     """Return the most places without names on any day of a week, and the minutes of work in all of them."""
     most, total_min = 0, 0.0
     for day in week:
@@ -68,7 +68,7 @@ def _count_places(calendar: Calendar, shifts: Sequence[Shift], week: Sequence[da
     return most, total_min
 
 
-def _compute_due_min(calendar: Calendar, employee: Employee, days: Sequence[date]) -> float:
+def compute_due_min(calendar: Calendar, employee: Employee, days: Sequence[date]) -> float:
     """Return the part of a week's contract that falls on some of its dates."""
     usual = sum(employee.can_work_on(calendar, day) for day in calendar.open_weekdays)
     possible = sum(employee.can_work_on(calendar, day) for day in filter(calendar.get_written_hours, days))

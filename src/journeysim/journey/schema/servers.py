@@ -549,7 +549,7 @@ class StaffGroup(StrictModel):
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
         }
-        if self.count is not None and not self.replaced_shifts and not self._named_table:
+        if self._has_plain_count:
             return shifts
         if self.people and hours is not None and (names := self.list_on_contract(calendar, day)):
             derived = build_contract_shifts(self.people, calendar, day, hours)
@@ -567,7 +567,7 @@ class StaffGroup(StrictModel):
         how many of them are on duty, so it leaves none.
         """
         table = self._named_table
-        if not self.people or (self.count is not None and not self.replaced_shifts and not table):
+        if not self.people or self._has_plain_count:
             return ()
         if not table and not self.is_planned(calendar, day):
             return tuple(self.people)
@@ -588,6 +588,11 @@ class StaffGroup(StrictModel):
             in_file = (shift for of_day in (table.shifts or {}).values() for shift in of_day.values())
             named += sorted({(name, "every day") for shift in in_file for name in shift.names})
         return named
+
+    @property
+    def _has_plain_count(self) -> bool:
+        """Whether ``count`` says how many are on duty, without naming them or replacing any shifts."""
+        return self.count is not None and not self.replaced_shifts and not self._named_table
 
     @property
     def _named_table(self) -> RosterTable | None:

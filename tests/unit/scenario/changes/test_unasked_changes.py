@@ -12,6 +12,8 @@ from journeysim.answer.recommendation import describe_verdict
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.errors import InputWarning
 from journeysim.journey.checks.duties import list_daily_work
+from journeysim.journey.checks.shifts import IDLE_CONTRACTS
+from journeysim.journey.load import parse_journey
 from journeysim.journey.yaml.reader import parse_document
 from journeysim.language import use_language
 from journeysim.scenario.loading.revisions import apply_arguments
@@ -224,18 +226,17 @@ def sum_clerks_hours(option, day):
 
 
 @pytest.mark.parametrize(
-    ("typed", "hours", "day", "added"),
+    ("typed", "moved", "hours", "day", "added"),
     [
-        ("shifts.noon: {people: 1, on: mon-fri, hours: 11:00-14:00}", 33, date(2027, 1, 5), 3),
-        ("shifts: {noon: {people: 1, on: mon-fri, hours: 11:00-14:00}}", 33, date(2027, 1, 5), 3),
-        ("shifts.early: {people: 2, on: fri-sat, hours: 09:00-11:00}", 8, date(2027, 1, 9), 4),
-        ("shifts.help: {people: 1, on: every day}", 43, date(2027, 1, 9), 3),
-        ("shifts.once: {people: 1, on: 2027-02-13}", 21, date(2027, 2, 13), 3),
+        ("shifts.noon: {people: 1, on: mon-fri, hours: 11:00-14:00}", "Ida", 33, date(2027, 1, 5), 3),
+        ("shifts: {noon: {people: 1, on: mon-fri, hours: 11:00-14:00}}", "Ida", 33, date(2027, 1, 5), 3),
+        ("shifts.early: {people: 2, on: fri-sat, hours: 09:00-11:00}", "Ida and Jon", 8, date(2027, 1, 9), 4),
+        ("shifts.help: {people: 1, on: every day}", "Ida and Jon", 43, date(2027, 1, 9), 3),
+        ("shifts.once: {people: 1, on: 2027-02-13}", "Ida", 21, date(2027, 2, 13), 3),
     ],
 )
-def test_first_shift_is_filled_from_the_contracts_and_the_offered_line_adds_it(typed, hours, day, added):
+def test_first_shift_is_filled_from_contracts_and_the_offered_line_adds_it(typed, moved, hours, day, added):
     (found,) = load_contracts(read(f"staff.clerks.{typed}")).unasked_changes
-    moved = "Ida" if hours in (21, 33) else "Ida and Jon"
     assert found.to_document()["effect"] == (
         f"moves {moved} from their contract hours to a shift without names, "
         f"so that the group works {hours} instead of 36 hours a week"
@@ -281,6 +282,11 @@ touchpoints: {desk: {served_by: clerks, service_time: 5 min}}
 """
 
 
+def list_idle_warnings(shifts, more=""):
+    text = FULL_TIME.replace("37.5}", f"37.5}}, {more}shifts: {{{shifts}}}")
+    return [each for each in parse_journey(text).warnings if each.problem == IDLE_CONTRACTS]
+
+
 def load_full_time(change):
     return parse_scenario(
         f"scenario: S\njourney:{indent(FULL_TIME, '  ')}options: {{Today: {{}}, New: {{{change}}}}}"
@@ -291,6 +297,30 @@ def load_full_time(change):
 def test_whole_shifts_without_a_place_for_everybody_name_those_who_fill_them(on):
     (found,) = load_full_time(f"staff.clerks.shifts: {{extra: {{people: 1, on: {on}}}}}").unasked_changes
     assert found.effect.startswith("moves Ida from")
+
+
+@pytest.mark.parametrize("when", ["on: mon-fri, hours: 11:00-13:00", "on: 2027-02-10"])
+def test_short_shifts_draw_one_warning_in_a_map_or_an_option_and_its_hint_works(when):
+    shifts = f"extra: {{people: 1, {when}}}"
+    option = load_full_time(f"staff.clerks.shifts: {{{shifts}}}")
+    assert len(option.unasked_changes) == 1
+    assert not [each for each in option.warnings if IDLE_CONTRACTS in each.problem]
+    (warning,) = list_idle_warnings(shifts)
+    assert warning.found == "Ida"
+    assert not list_idle_warnings(f"{shifts}, {warning.hint.partition('as in ')[2]}")
+
+
+@pytest.mark.parametrize(
+    ("shifts", "more"),
+    [
+        ("all: {people: 2, on: mon-fri, hours: 09:00-13:00}", ""),
+        ("all: {people: Ida, on: mon-fri}", ""),
+        ("all: {people: Ida, on: mon-fri}", "count: 1, "),
+        ("all: {people: Ida, on: 2027-02-08..2027-02-12}", "absent: {2027-02-08..2027-02-12: [Jon]}, "),
+    ],
+)
+def test_map_whose_shifts_have_a_place_for_everybody_present_is_silent(shifts, more):
+    assert not list_idle_warnings(shifts, more)
 
 
 def test_whole_shifts_with_a_place_for_everybody_are_silent():
