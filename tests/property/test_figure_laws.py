@@ -139,11 +139,13 @@ def test_the_parts_of_a_narrower_question_make_its_total():
     violations = []
     for word, limit, by in product(words, limits, parts):
         split, alone = answers[word, f"{limit} by {by}", "Today"], answers[word, limit, "Today"]
-        has_closed_days = is_exempt("word", f"app: {word} by {by}")  # the map has an app
+        total = split.total
+        if (word, by) == ("visits", "weekday") and step not in limit:
+            total = total | {"value": total["value"] * 7 / 5}  # the app's weekend counts, as labelled
         found = (
             *laws.check_possible(split),
             *laws.check_parts(word, by, split, split.total),
-            *(() if has_closed_days else laws.check_word(word, split.total, alone.total)),
+            *laws.check_word(word, total, alone.total),
         )
         violations += [f"{word} {limit} by {by}: {figures}" for figures in found]
     assert violations == []

@@ -10,13 +10,9 @@ EXEMPTIONS = {
         r"hotline: number of hang-ups by month": "stored only for the last attempt, as its label says",
         r"by state": "a customer can be in several states, or in none",
         r"cost per visit by step": "a visit can pass several steps, so `check_step_costs` adds the costs up",
-        r"branches: (visits|volume|calls|cases|overtime|number of .*) by (step|staff)": (
-            "a branch has its own open days"
-        ),
         r"branches: queue length by (step|branch)": "the total is that of an average branch",
         r"longest .* by (queue )?wait": "a rare band covers only the replications that reach it",
     },
-    "costs": {r"^branches:": "a branch has its own open days"},
     "stored": {
         r": leaving": "it has the unit of churn, but covers only visitors, and only the months of the run",
     },

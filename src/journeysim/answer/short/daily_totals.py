@@ -22,7 +22,7 @@ def match_days(card: Scorecard, total: Row, parts: Sequence[Row]) -> tuple[Row, 
         usual = len(card.run.scenario.baseline_option.days)
         factors = {name: usual / len(option.days) for name, option in card.definitions.items()}
         return _rescale(card, total, factors, OWN_DAYS), list(parts)
-    if parts[0].key.scope == "branch" and do_branch_days_differ(card, parts):
+    if _do_branch_days_differ(card, parts):
         return total, [_spread_over_bank_days(card, each) for each in parts]
     return total, list(parts)
 
@@ -34,7 +34,7 @@ def name_days(card: Scorecard, dimension: str, total: Row, parts: Sequence[Row])
             return replace(total, base=ALL_DAYS), list(parts)
         if _has_own_days(card, parts[0]):
             return replace(total, base=OWN_DAYS), list(parts)
-        if dimension == "branch" and do_branch_days_differ(card, parts):
+        if dimension == "branch" and _do_branch_days_differ(card, parts):
             return total, [replace(each, base=BANK_DAYS) for each in parts]
     return total, list(parts)
 
@@ -43,7 +43,7 @@ def _spread_over_bank_days(card: Scorecard, part: Row) -> Row:
     factors = {}
     for name, option in card.definitions.items():
         assert option.market is not None
-        own = find_open_dates(option.market).get(part.key.name, ())
+        own = find_open_dates(option.market).get(_get_owner(part), ())
         factors[name] = len(own) / len(collect_open_dates(option))
     return _rescale(card, part, factors, BANK_DAYS)
 
@@ -73,7 +73,11 @@ def sum_parts(card: Scorecard, parts: Sequence[Row]) -> Row:
 
 def list_daily_owners(parts: Sequence[Row]) -> set[str]:
     """Return the name of each daily amount's place, or of the branch that it belongs to."""
-    return {row.key.name.partition(": ")[0] for row in parts if row.is_daily}
+    return {_get_owner(row) for row in parts if row.is_daily}
+
+
+def _get_owner(part: Row) -> str:
+    return part.key.name.partition(": ")[0]
 
 
 def _has_own_days(card: Scorecard, part: Row) -> bool:
@@ -82,7 +86,7 @@ def _has_own_days(card: Scorecard, part: Row) -> bool:
     return part.is_daily and part.key.scope == "day" and not card.has_market and len(lengths) > 1
 
 
-def do_branch_days_differ(card: Scorecard, parts: Sequence[Row]) -> bool:
+def _do_branch_days_differ(card: Scorecard, parts: Sequence[Row]) -> bool:
     """Return whether the parts are daily amounts of branches that some option opens on different days."""
     owners = list_daily_owners(parts)
     for market in filter(None, (option.market for option in card.definitions.values())):

@@ -8,13 +8,13 @@ from itertools import chain
 
 import numpy as np
 
-from journeysim.answer.estimates.asked_rows import BANK_DAYS, OWN_DAYS
+from journeysim.answer.estimates.asked_rows import OWN_DAYS
 from journeysim.answer.estimates.comparison import STAFF_HOURS
 from journeysim.answer.estimates.rows import get_scope
 from journeysim.answer.estimates.scorecard import Scorecard
 from journeysim.answer.estimates.workloads import STAFF_MINUTES, list_branch_maps
 from journeysim.answer.estimates.yearly.year import find_open_dates
-from journeysim.answer.short.daily_totals import do_branch_days_differ, list_daily_owners, sum_parts
+from journeysim.answer.short.daily_totals import list_daily_owners, sum_parts
 from journeysim.answer.short.replies import Reply
 from journeysim.answer.wording.figures import quote_name
 from journeysim.language import _
@@ -44,12 +44,7 @@ def find_wholes(card: Scorecard, reply: Reply) -> dict[str, float]:
     first, whole = reply.rows[0], reply.total
     # The total does not cover a back office's files, or each branch's own days.
     has_other_base = any(row.key.scope == "work" for row in reply.rows)
-    if (
-        not whole
-        or whole.key.metric != first.key.metric
-        or has_other_base
-        or _have_own_branch_days(card, reply)
-    ):
+    if not whole or whole.key.metric != first.key.metric or has_other_base:
         whole = sum_parts(card, reply.rows)
     return {option: level for option, level in whole.levels.items() if level > 0}
 
@@ -115,7 +110,7 @@ def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
     """Return a note if the parts of a daily amount are averages over other days than their total."""
     if not (reply.total and reply.rows[0].is_daily):
         return []
-    if are_summable(reply) and not _have_own_branch_days(card, reply):
+    if are_summable(reply):
         return []
     if card.has_market or len({len(option.days) for option in card.definitions.values()}) == 1:
         return [_("Each part is an average over its own open days, so the parts do not add up to the total.")]
@@ -126,8 +121,3 @@ def explain_open_days(card: Scorecard, reply: Reply) -> list[str]:
             "Each part is an average over its own open days, but the total is per open day of {baseline}."
         )
     return [text.format(baseline=quote_name(card.baseline.name))]
-
-
-def _have_own_branch_days(card: Scorecard, reply: Reply) -> bool:
-    """Return whether the parts are places within branches, each of which counts its own open days."""
-    return reply.rows[0].base != BANK_DAYS and do_branch_days_differ(card, reply.rows)
