@@ -45,9 +45,7 @@ BANK = MARKET | {"market": MARKET["market"] | {"branches": {"A": {"customers": 1
 
 def run(scenario, **arguments):
     """Run a scenario. Only a saved market needs the months of its NPV, since the checked days come first."""
-    if (
-        isinstance(scenario, dict) and "market" in scenario and "out" not in arguments
-    ):  # the checked days come first
+    if isinstance(scenario, dict) and "market" in scenario and "out" not in arguments:
         scenario = omit_npv(journeysim.load_scenario(scenario))
     return journeysim.run(scenario, **{"jobs": 1, "steps": False} | arguments)
 

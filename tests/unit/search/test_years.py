@@ -121,5 +121,5 @@ def test_best_compares_and_confirms_a_change_that_ends_on_one_basis():
     result = best(load_sales(DECEMBER), "net_value_per_day", max_replications=5, jobs=1)
     today, plan = (each.mean for each in result.candidates)
     usual, own = (each.metrics["net_value_per_day"].mean for each in result.fresh.options)
-    assert plan - today == pytest.approx((own - usual) / 3, rel=0.5)
+    assert plan - today == pytest.approx((own - usual) / 3, rel=0.2)  # the fresh run has other customers
     assert "spread over three years" in flatten(result)

@@ -97,6 +97,13 @@ def _build_summary(run: ComparedRun) -> list[DataTable]:
     return [replace(table, notes=(*table.notes, *map(add_full_stop, filter(None, remarks))))]
 
 
+def _build_money(run: ComparedRun) -> list[DataTable]:
+    market = run.scenario.baseline_option.market
+    years = describe_annualisation(market) if market and not is_of_earlier_version(run) else ""
+    notes = (add_full_stop(years),) if years else ()
+    return [replace(table, notes=notes) for table in tables.build_money_tables(run)]
+
+
 def _build_differences(run: ComparedRun) -> list[DataTable]:
     if not (others := [option for option in run.options if option is not run.baseline]):
         return []
@@ -165,7 +172,7 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
         _for_all_options(tables.build_source_tables), _select_rows("source_need", "source_touchpoint")
     ),
     "banks": _of_market(_for_all_options(tables.build_bank_tables), _select_rows("bank")),
-    "money": _of_market(tables.build_money_tables, _select_rows(overall=MONEY_COLUMNS)),
+    "money": _of_market(_build_money, _select_rows(overall=MONEY_COLUMNS)),
     "months": _of_market(
         _for_all_options(tables.build_monthly_tables),
         lambda run: over_time.add_dates_to_frame(run, run.months),
