@@ -192,7 +192,7 @@ def test_plain_map_gets_no_line_about_what_it_does_not_use():
     lengths = {key: len(lines) for key, lines in entry["read_back"].items()}
     sections = ["market", "hours", "arrivals", "staff", "steps", "patience", "cases", "options", "simulated"]
     assert [*lengths] == sections
-    assert sum(lengths.values()) == 12
+    assert sum(lengths.values()) == 13
 
 
 ADVICE = {"advice": {"service_time": "1 min"}}

@@ -368,6 +368,6 @@ def test_ending_without_a_contact(score_case):
 
 def test_a_delay_that_was_due_anyway_counts_in_full(score_case):
     first = serve(failure_rate=1, if_failed="home", next=come_back(8))
-    _, harm = score_case({"first": first, "home": {"next": come_back(8)}, "second": serve()})
+    _, harm = score_case({"first": first, "home": {"next": come_back(8)}, "second": serve(meets_need=True)})
     together = time_cost(8, 0.07)
     assert harm == exactly([OVERDUE + together - 0.07, 0.4, 0.07])

@@ -6,17 +6,11 @@ import numpy as np
 import polars as pl
 from numpy.typing import NDArray
 
-from journeysim.branch.engines.steps import (
-    STEPS_COLUMNS,
-    find_deciding_steps,
-)
+from journeysim.branch.engines.steps import STEPS_COLUMNS
 from journeysim.utils.units import FloatArray
 
 IS_VISIT_STEP = pl.col("step") > 0
 """Selects the customers' rows of a steps table, leaving out work on files and endings between visits."""
-
-IS_STAFFED = pl.col("queue").is_not_null() | pl.col("staff_group").is_not_null()
-"""Selects the steps that have a queue or continue a conversation."""
 
 
 def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
@@ -31,7 +25,7 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
     The columns of ``steps`` that identify the visit, including the branch if there are several, followed by
     ``arrival_min`` and ``departure_min`` (minutes after midnight), ``steps`` (their count), ``wait_min``
     (total over all queues, without waits for a callback), ``service_min`` (total over all services),
-    ``outcome`` (see `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``. The
+    ``outcome`` (one of `VISIT_OUTCOMES`), ``score`` if the steps were scored, and ``case_outcome``. The
     case outcome is null while the case continues, and for a map or saved run without outcomes.
     """
     steps = steps.filter(IS_VISIT_STEP)
@@ -47,18 +41,13 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
         wait -= steps["callback_wait_min"].fill_null(0.0).to_numpy()
     service = np.where(np.isnan(started), 0.0, ended - started)
     visits = steps.select(identifying)[first]
-    deciding = find_deciding_steps(
-        steps["step"].to_numpy(),
-        steps.select(IS_STAFFED).to_series().to_numpy(),
-        steps["outcome"].to_numpy() == "served",
-    )
     return visits.with_columns(
         arrival_min=pl.Series(joined[first]),
         departure_min=pl.Series(ended[last]),
         steps=pl.Series(np.diff(np.append(first, steps.height)).astype(np.int32)),
         wait_min=pl.Series(_sum_by_visit(wait, first)),
         service_min=pl.Series(_sum_by_visit(service, first)),
-        outcome=steps["outcome"][deciding],
+        outcome=steps["visit_outcome"][last],
         **({"score": steps["visit_score"][last]} if "visit_score" in steps.columns else {}),
         case_outcome=steps["case_outcome"][last]
         if "case_outcome" in steps.columns

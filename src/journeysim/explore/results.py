@@ -63,7 +63,7 @@ class BranchFigures:
     visits_per_day : mean number of visits per open day.
     wait_mean_min : mean wait, in minutes.
     service_level : share of customers who are served within the scenario's target wait.
-    unserved_per_day : customers per day who abandon a queue, balk, find a queue full or are sent home.
+    unserved_per_day : customers per day who abandon a queue, balk, find a queue full or leave unserved.
     queue_start_min, queue_step_min : start and length of the intervals of ``queue_length``, in minutes.
     queue_length : mean number of customers in all queues, by time of day. This curve always comes from a
         separate simulation of the first weeks at the first branch, without churn.

@@ -38,13 +38,28 @@ _SIGNED_DURATION = re.compile(r"\+[\d.]+ ?(s|min|h|days?)\b")
 
 
 def add_missing_step_columns(steps: Frame) -> Frame:
-    """Add the columns that an older table of visit steps lacks, filled with nulls."""
+    """Add the columns that an older table of visit steps lacks, filled with nulls if it cannot tell them."""
     names = steps.collect_schema().names()
+    if "visit_outcome" not in names:
+        names.insert(names.index("outcome") + 1, "visit_outcome")
+        steps = steps.with_columns(visit_outcome=_find_counted_outcome())
     for name, kind, previous in _ADDED_STEP_COLUMNS:
         if name not in names:
             names.insert(names.index(previous) + 1 if previous in names else len(names), name)
             steps = steps.with_columns(pl.lit(None, dtype=kind).alias(name))
     return steps.select(names)
+
+
+def _find_counted_outcome() -> pl.Expr:
+    """Return the outcome under which an older run counted each step's visit.
+
+    That was the outcome of its last queue if it did not serve, and otherwise that of its last step.
+    """
+    outcome, is_visit = pl.col("outcome"), pl.col("step") > 0
+    is_staffed = pl.col("queue").is_not_null() | pl.col("staff_group").is_not_null()
+    last_queue = outcome.filter(is_staffed).last()
+    counted = pl.when(last_queue != "served").then(last_queue).otherwise(outcome.last())
+    return pl.when(is_visit).then(counted.over((pl.col("step") <= 1).cum_sum()))
 
 
 def has_node_ids(results: int) -> bool:

@@ -10,10 +10,11 @@ from journeysim.branch.model.day_plan import OpenDay, is_open_overnight
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import concat_by_day, simulate_batches
 from journeysim.experience.case_ratings import CaseCounter
-from journeysim.experience.ledger import add_case_scores, build_ledger_table
+from journeysim.experience.ledger import add_case_results, build_ledger_table
 from journeysim.experience.outcomes import add_outcome_scores, score_endings
 from journeysim.experience.perception import compile_experience
 from journeysim.experience.so_far import add_scores_so_far, cut_visits
+from journeysim.experience.unmet import settle_unmet_needs
 from journeysim.experience.visits import score_visits
 from journeysim.market.settings import DateRange
 from journeysim.running.tasks import BranchTask
@@ -50,14 +51,14 @@ def replay_weeks(task: BranchTask, replication: int, weeks: DateRange) -> pl.Dat
         scores = score_visits(
             batch.plan, experience, batch.arrivals, batch.acceptable_wait, batch.steps, streams
         )
-        scores = add_outcome_scores(scores, batch, task.behaviour)
+        scores = settle_unmet_needs(add_outcome_scores(scores, batch, task.behaviour), batch, experience)
         if batch.plan.follow_ups:
             cases.add(batch, scores, score_endings(batch, task.behaviour), experience)
         if batch.days[0].part == _WITHIN:
             tables.append(build_ledger_table(batch, scores, experience))
             cuts.append(cut_visits(batch, scores, experience, streams))
     cases.finish()
-    ledger = add_case_scores(concat_by_day(tables), cases.scores)
+    ledger = add_case_results(concat_by_day(tables), cases.finished, journey)
     skipped_days = days[-1].number - (days[-1].date - weeks.first).days
     ledger = ledger.with_columns(pl.col("day") - skipped_days)
     return add_scores_so_far(ledger, cuts, journey, task.behaviour)

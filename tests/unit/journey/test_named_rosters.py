@@ -120,7 +120,8 @@ def test_relative_count_change_applies_to_workbook(tmp_path: Path, more: str | i
 def test_unknown_and_ambiguous_names_count_as_unnamed_staff(tmp_path: Path) -> None:
     own = MAP.replace("count: {file: week.csv}\n    serves: desk line", "serves: desk line")
     journey = read(tmp_path, "Tellers,Ben,9-17,9-17,9-17,9-17,9-17\n,Anna Vogt,9-13,off,off,off,off\n", own)
-    assert at_work(journey, "tellers", MONDAY) == {"Ben": (540, 1020), 1: (540, 780)}
+    # The unknown name stands for Anna Berger's contract, which is the longer of those without a row.
+    assert at_work(journey, "tellers", MONDAY) == {"Ben": (540, 1020), "林凯": (540, 1020), 1: (540, 780)}
     assert [(w.problem, w.found) for w in journey.warnings if w.path == "staff.tellers.count"] == [
         ("these names are not in the map, so they are counted as unnamed staff", "Anna Vogt")
     ]

@@ -29,6 +29,7 @@ _BUILT_IN_LOSSES = {
     format_unserved_cause("closed"): gettext_noop("lost: sent home at closing"),
     format_unserved_cause("in_progress"): gettext_noop("lost: unfinished at closing"),
     format_unserved_cause("failed"): gettext_noop("lost: the service failed"),
+    "unserved": gettext_noop("lost: left without service"),
     "withdrawn": gettext_noop("lost: withdrew while waiting"),
 }
 

@@ -108,6 +108,10 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
         gettext_noop("Not ranked: {names}; journeysim run shows which outcomes the map must name."),
         join=format_name_preview,
     ),
+    "needs_unclear": Phrase(
+        gettext_noop("Not ranked: {names}; journeysim run shows which step needs meets_need."),
+        join=format_name_preview,
+    ),
     # A budget
     "changes": gettext_noop("{n} changes"),
     "nothing_helps": gettext_noop(

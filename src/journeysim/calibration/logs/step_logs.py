@@ -376,6 +376,7 @@ ENTRY_TOUCHPOINT = "entry"
 """Name of the zero-duration touchpoint that is added as a common start if cases begin at different steps."""
 _EXPORT_SIGNATURE = {"visit_id", "touchpoint", "joined_min", "started_min", "ended_min", "outcome"}
 _TEXT_COLUMNS = (
+    "visit_outcome",
     "option",
     "branch",
     "segment",

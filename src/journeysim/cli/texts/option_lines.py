@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from journeysim.cli.texts.map_lines import describe_rushes, describe_volume
+from journeysim.cli.texts.need_lines import describe_need_roles
 from journeysim.cli.texts.phrases import Line, group_alike, join_clauses, list_briefly
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_lazy
@@ -23,17 +24,22 @@ def describe_options(scenario: Scenario) -> Iterator[Line]:
         unasked[change.option].append(_("also {effect}").format(effect=translate_lazy(change.effect)))
     if unasked[""]:
         yield Line(join_clauses(_("the change to all options"), unasked[""]))
-    usual = describe_rushes(scenario.baseline_option.journey)
+    usual = _list_features(scenario.baseline_option.journey)
     shown = set[str]()
     for option in scenario.options:
         effects = unasked[option.name]
         if len(scenario.options) > 1 or effects:
-            rushes = [text for text in describe_rushes(option.journey) if text not in usual]
-            text = join_clauses(option.name, [*_list_changes(scenario, option), *effects, *rushes])
+            features = [text for text in _list_features(option.journey) if text not in usual]
+            text = join_clauses(option.name, [*_list_changes(scenario, option), *effects, *features])
             # In a large grid many options share a side effect, so only the first is safe from folding.
             is_kept = option.name == scenario.baseline or not shown.issuperset(effects)
             shown.update(effects)
             yield Line(text, "" if is_kept else option.name)
+
+
+def _list_features(journey: Journey) -> list[str]:
+    """Return what follows from a map without being written in it."""
+    return [*describe_rushes(journey), *describe_need_roles(journey)]
 
 
 def _list_changes(scenario: Scenario, option: Option) -> list[str]:

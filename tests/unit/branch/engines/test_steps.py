@@ -46,9 +46,9 @@ def test_steps_table_records_every_step() -> None:
     steps = by_hand()
     assert steps.columns == TABLE_COLUMNS
     assert steps.drop("day", "date", "case_id", "customer_id", "segment", "need").rows() == [
-        (1, 1, "counter", "line", "tellers", 1, 540.0, 540.0, 545.0, 0, "served"),
-        (0, 1, "counter", "line", None, None, 541.0, None, 544.0, 0, "reneged"),
-        (0, 2, "form", None, None, None, 544.0, 544.0, 546.0, None, "served"),
+        (1, 1, "counter", "line", "tellers", 1, 540.0, 540.0, 545.0, 0, "served", "served"),
+        (0, 1, "counter", "line", None, None, 541.0, None, 544.0, 0, "reneged", "reneged"),
+        (0, 2, "form", None, None, None, 544.0, 544.0, 546.0, None, "served", "reneged"),
     ]
     assert set(steps["date"]) == {MONDAY}
     assert set(steps["segment"]) == {"all"}

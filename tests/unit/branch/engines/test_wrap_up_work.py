@@ -29,7 +29,7 @@ WORK = {
 def test_work_by_step(points, keys, minutes, engine):
     journey = with_log(make_small_map(points, **keys), [(at, "customers", "visit") for at in (540, 600)])
     (batch,) = simulate_test_batches(journey, engine=engine)
-    totals = sum_days(batch.plan, batch.arrivals, batch.steps, 1, 0)
+    totals = sum_days(batch.plan, batch.arrivals, batch.steps, batch.needs.visit_outcome, 1, 0)
     assert (totals.work.sum(axis=1) / TICKS_PER_MINUTE / 2).tolist() == minutes
     assert (batch.steps.compute_work_ticks() / TICKS_PER_MINUTE).tolist() == 2 * minutes
     assert totals.work.sum() == batch.steps.compute_busy_ticks().sum()

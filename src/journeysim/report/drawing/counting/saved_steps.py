@@ -10,10 +10,8 @@ from statistics import fmean
 
 import polars as pl
 
-from journeysim.branch.engines.steps import find_deciding_steps
 from journeysim.branch.model.funnel import DELAY_ARROW
 from journeysim.branch.model.routing import find_follow_ups
-from journeysim.branch.visits_table import IS_STAFFED
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES
@@ -81,11 +79,11 @@ def _place_visit_endings(rows: pl.DataFrame, journey: Journey) -> pl.DataFrame:
     visits = rows.filter(IS_VISIT).with_row_index()
     outcome = pl.col("case_outcome")
     place = pl.col("place")
-    is_served, visit = pl.col("outcome") == "served", ("replication", "visit_id")
-    flags = visits.select("step", IS_STAFFED, is_served)
-    deciding = pl.col("index").is_in(find_deciding_steps(*(each.to_numpy() for each in flags)).tolist())
-    is_last = pl.col("index") == pl.col("index").max().over(visit)
-    is_lost = (deciding & ~is_served).any().over(visit)
+    visit, index = ("replication", "visit_id"), pl.col("index")
+    is_last = index == index.max().over(visit)
+    setback = index.filter(pl.col("outcome") == pl.col("visit_outcome")).max().over(visit)
+    deciding = (index == setback).fill_null(is_last)
+    is_lost = pl.col("visit_outcome") != "served"
     if not rows["case_outcome"].count():
         is_final = pl.col("visit_id") == pl.col("visit_id").last().over(CASE)
         # A recent visit that can be followed by another may not be the last of its case.

@@ -10,10 +10,10 @@ import polars as pl
 
 from journeysim.branch.model.funnel import format_delay_name
 from journeysim.branch.model.plan import compile_map
-from journeysim.experience.cases import measure_time_costs
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import compile_experience
 from journeysim.experience.substance import WORK_MIN_PER_DAY
+from journeysim.experience.time_harm import measure_time_costs
 from journeysim.journey.expected.routes import find_all_targets, find_steps_within
 from journeysim.journey.schema.channel_kinds import is_app_channel
 from journeysim.journey.schema.model import Journey

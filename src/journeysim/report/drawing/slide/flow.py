@@ -13,7 +13,7 @@ import numpy as np
 from journeysim.answer.tables.flow_rounding import Loss, Station, round_flow
 from journeysim.branch.model.funnel import format_unserved_cause
 from journeysim.language import _, gettext_noop
-from journeysim.report.drawing.counting.saved_steps import OTHER, WITHDRAWN
+from journeysim.report.drawing.counting.saved_steps import OTHER, UNSERVED, WITHDRAWN
 from journeysim.report.drawing.counting.tally import Part, Tally
 from journeysim.report.drawing.formats import (
     ShownValue,
@@ -35,6 +35,7 @@ _BUILT_IN_ENDINGS: dict[str, ExitKey] = {
     format_unserved_cause("closed"): ("lost", gettext_noop("turned away")),
     format_unserved_cause("in_progress"): ("lost", gettext_noop("unfinished")),
     format_unserved_cause("failed"): ("lost", gettext_noop("fail")),
+    UNSERVED: ("lost", gettext_noop("leave unserved")),
     OTHER: ("lost", gettext_noop("served")),
 }
 _MIN_SHOWN_EXIT = 0.005
