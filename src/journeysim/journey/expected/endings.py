@@ -13,11 +13,14 @@ from journeysim.journey.expected.routes import (
     iter_service_routes,
     name_ending,
 )
+from journeysim.journey.expected.unmet_shares import compute_unmet_shares
 from journeysim.journey.expected.withdrawals import compute_retained_share
 from journeysim.journey.expected.workload import compute_arrival_mix
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE
 
+LEFT_UNSERVED = ""
+"""Stands for the outcome of those who leave with an unmet need after a step that went well."""
 _MIN_SHARE = 1e-6
 
 
@@ -25,7 +28,7 @@ class Endings(NamedTuple):
     """The expected course of a case."""
 
     contacts: float  # visits and calls, without status enquiries
-    shares: dict[str, float]  # share of all cases by outcome, including the reserved ones
+    shares: dict[str, float]  # share of all cases by outcome, including the reserved ones and `LEFT_UNSERVED`
     unnamed: dict[tuple[str, int], set[str]]  # the needs that end as ``other``, by step and position of rule
     segment_contacts: tuple[float, ...]  # the contacts in a case of each segment
 
@@ -42,6 +45,7 @@ def compute_endings(journey: Journey) -> Endings:
     states = list(product((False, True), points))
     kinds = list(product(journey.segments, journey.needs))
     ended_beside = {kind: compute_parallel_endings(journey, *kind) for kind in kinds}
+    unmet = {kind: compute_unmet_shares(journey, *kind) for kind in kinds}
     shares = defaultdict[str, float](float)
     unnamed = defaultdict[tuple[str, int], set[str]](set)
     for row, column in zip(*steps.nonzero(), strict=True):
@@ -59,7 +63,10 @@ def compute_endings(journey: Journey) -> Endings:
             shares["withdrawn"] += sent - retained
             was_away = route.rule.after is not None or point.without_customer
             if route.target == LEAVE:
-                shares[name_ending(key, route.rule)] += retained
+                ending = name_ending(key, route.rule)
+                left = retained * unmet[kind].get(name, 0.0) * (ending == "other")
+                shares[ending] += retained - left
+                shares[LEFT_UNSERVED] += left
                 if key == "next" and route.rule.outcome is None and retained > _MIN_SHARE:
                     unnamed[name, route.position].add(kind[1])
             elif was_away and not points[route.target].without_customer:

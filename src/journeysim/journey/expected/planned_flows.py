@@ -26,6 +26,11 @@ def count_planned_steps(
     for number, name in enumerate(journey.touchpoints):
         if name not in stop_at:
             moves[number] = compute_next_shares(journey, segment, need, name)
+    return count_passages(moves)
+
+
+def count_passages(moves: FloatArray) -> FloatArray:
+    """Return how often a case in one state comes to another, given the shares that move on from each."""
     return np.asarray(np.linalg.inv(np.eye(len(moves)) - moves * (1 - _DAMPING)))
 
 
