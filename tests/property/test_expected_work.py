@@ -28,7 +28,7 @@ STANDARD_ERRORS = 5
 KEYS_WITHOUT_WORK = {
     *RESEARCH_KEYS,
     *("stage", "action", "feeling", "channel", "cost", "kano", "blame", "moment_of_truth", "outcome"),
-    *("queue", "patience", "if_balked", "if_abandoned", "if_rejected", "starting_backlog"),
+    *("queue", "patience", "if_balked", "if_abandoned", "if_rejected", "starting_backlog", "meets_need"),
 }
 """The keys of a touchpoint that change no case's work if there are always enough staff."""
 ONLY_IN_VISITS = {"same_server"}

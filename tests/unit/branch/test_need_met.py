@@ -2,10 +2,23 @@
 
 import polars as pl
 import pytest
-from tests.support.branch.need_maps import DONE, KINDS, application, bank, busy, failing, half, later, staffed
+from tests.support.branch.need_maps import (
+    DONE,
+    KINDS,
+    RECEPTION,
+    application,
+    bank,
+    busy,
+    failing,
+    half,
+    later,
+    staffed,
+)
 
 import journeysim
+from journeysim.journey.expected.endings import LEFT_UNSERVED, compute_endings
 from journeysim.migration.runs import add_missing_step_columns
+from journeysim.report.drawing.planned import compute_planned_flows
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 LETTER = {"channel": "letter"}
@@ -33,6 +46,27 @@ def test_visits_cases_and_metrics_agree_on_who_is_unserved(journey, outcome, met
     assert [run["Today"][metric], 1 - run["Today"]["served_fraction"]] == pytest.approx([counted] * 2)
     assert run["Today"]["rejected_fraction"] == 0
     assert (run.cases["outcome"] == "unserved").mean() == pytest.approx(counted)
+
+
+@pytest.mark.parametrize("first", [{}, RECEPTION | {"meets_need": False}], ids=["door", "reception"])
+def test_those_who_are_sent_home_are_not_served_in_time_and_blame_that_step(first):
+    run = simulate(busy(first, half("counter"), tellers=4))
+    assert run["Today"]["wait_all_within_target_fraction"] == pytest.approx(
+        run["Today"]["served_fraction"], abs=0.01
+    )
+    sent_home = run.steps.filter(visit_outcome="left_early")
+    assert sent_home["score"].max() == pytest.approx(-0.6, abs=1e-5)
+
+
+@pytest.mark.parametrize(
+    ("journey", "step", "leaving", "unserved"),
+    [(busy(to=half("counter")), "first", 0.5, 0.5), (failing("x", "x", x=staffed("65 s")), "x", 1, 0.3)],
+)
+def test_the_blueprint_and_check_expect_as_many_to_leave_unserved(journey, step, leaving, unserved):
+    journey = journeysim.load_journey(journey)
+    planned = compute_planned_flows(journey)[0][step]
+    assert (planned.finish_share, planned.drop_out_share) == pytest.approx((leaving - unserved, unserved))
+    assert compute_endings(journey).shares == pytest.approx({"other": 1 - unserved, LEFT_UNSERVED: unserved})
 
 
 def test_a_letter_does_not_hide_that_the_visit_before_it_failed():

@@ -26,10 +26,12 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.cli.texts.need_lines import describe_need_roles
 from journeysim.journey.checks.unclear_needs import find_unclear_steps
+from journeysim.running.execution import Execution
+from journeysim.search.budget import spend
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 SURVEYED = {"counter": staffed("5 min", next="survey"), "survey": app("30 s")}
-HALF = half("counter")
+HALF, NO_NEED = half("counter"), {"meets_need": False}
 
 
 def greeted(to):
@@ -64,6 +66,7 @@ RANKED = {
     "fewer referrals": (bank(counter=COUNTER | {"next": FORK}, advice=ADVICE), FEWER_REFERRALS),
     "another channel": (busy(**SURVEYED), IN_APP),
     "adviser": (failing(), failing("x", x=ADVICE)),
+    "call back": (failing(), failing(later("x"), x=staffed("3 min", channel="phone"))),
     "booking": (failing(), failing("x", x=BOOKING)),
 }
 
@@ -87,7 +90,7 @@ def test_an_ordinary_change_is_not_asked_about(today, new):
 def test_either_line_of_the_answer_gets_the_option_ranked(market):
     scenario = compare(busy(), busy(), replications=1, **{"market": market} if market else {"days": 3})
     place = "branches.B." if market else ""
-    changes = {"touchpoints.first.next": "front desk", "touchpoints.front desk": SIGN | {"next": HALF}}
+    changes = {"touchpoints.first.next": "No. 1", 'touchpoints."No. 1"': SIGN | {"next": HALF}}
     changes = {place + path: value for path, value in changes.items()}
 
     def run(line):
@@ -114,3 +117,15 @@ def test_check_says_which_steps_serve_and_repair():
         "nothing is repaired at survey",
         "customers leave unserved at door",
     ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("marks", "settings"), [({}, {"market": {"customers": 300}}), (NO_NEED, {"days": 5})]
+)
+def test_a_budget_is_not_spent_on_sending_customers_home(marks, settings):
+    today, new = busy(RECEPTION), busy(RECEPTION | marks, {"counter": 0.7, "leave": 0.3})
+    for journey in (today, new):
+        journey["staff"] = {team: {"count": 1, "cost_per_hour": 25} for team in journey["staff"]}
+    scenario = journeysim.load_scenario(compare(today, new, replications=2, **settings))
+    assert spend(scenario, 1, replications=2, execution=Execution(jobs=1)).purchases == ()

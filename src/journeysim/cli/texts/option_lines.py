@@ -9,8 +9,9 @@ from journeysim.cli.texts.map_lines import describe_rushes, describe_volume
 from journeysim.cli.texts.need_lines import describe_need_roles
 from journeysim.cli.texts.phrases import Line, group_alike, join_clauses, list_briefly
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, translate_lazy
+from journeysim.language import _, translate_lazy, translate_name
 from journeysim.market.settings import MarketBranch
+from journeysim.scenario.options.unclear_steps import list_unclear_steps
 from journeysim.scenario.scenario import Option, Scenario
 from journeysim.scenario.unasked_changes import list_confirmations
 
@@ -57,6 +58,10 @@ def _list_changes(scenario: Scenario, option: Option) -> list[str]:
         *(clauses or [_("no changes of its own")]),
         *describe_terms(scenario, option),
         *describe_costs(option),
+        *(
+            _("not ranked until {name} has meets_need").format(name=translate_name(path[-1]))
+            for path in list_unclear_steps(scenario.baseline_option, option)
+        ),
     ]
 
 
