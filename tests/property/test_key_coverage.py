@@ -29,7 +29,7 @@ SHARED = """
     segments.*.day_factor segments.*.talkativeness staff.*.absent staff.*.count staff.*.people staff.*.shifts
 """
 """Paths that only code outside the engines and the scorer reads, such as the calendar or the market."""
-ONLY_SCORED = {"encounter_weight", "attentive_share", "blame", "moment_of_truth"}
+ONLY_SCORED = {"encounter_weight", "attentive_share", "blame", "moment_of_truth", "meets_need"}
 SCORED_ONCE = {
     "outcomes",
     "outcome",
@@ -39,6 +39,8 @@ SCORED_ONCE = {
     "in_parallel",
     "without_customer",
     "if_abandoned",
+    "segment",
+    "waited_over",
     *Distribution.model_fields,
 }
 """Keys from which the same Python code prepares the input of both scorers: cases, routes and mean times."""

@@ -51,6 +51,7 @@ customers:
       kano: must_be
       blame: product
       moment_of_truth: true
+      meets_need: false
       next:
         - to: approval
           when: {segment: gold, need: loan, failed_before: false, waited_over: 5 min}

@@ -27,6 +27,7 @@ def with_random_roles(journey, random):
         "channel": ["branch", "branch", "web", "app"],
         "blame": [None, None, "staff", "product"],
         "moment_of_truth": [False, True],
+        "meets_need": [None, None, None, False, True],
     }
     points = {
         name: point.model_copy(update={key: random.choice(values) for key, values in choices.items()})

@@ -164,8 +164,10 @@ def try_app(draw, seed):
     halved = points(form__service_time=fixed(minutes / 2), page=page | {"next": "form"})
     variants = {
         "split self-service: two pages": halved | {"needs.pay.start": "page"},
-        "screen or SMS: error page": points(form__if_failed="sorry", sorry=SCREEN),
-        "screen or SMS: for those who abandon": points(counter__if_abandoned="sorry", sorry=SCREEN),
+        "screen or SMS: error page": points(form__if_failed="sorry", sorry=SCREEN | {"meets_need": False}),
+        "screen or SMS: for those who abandon": points(
+            counter__if_abandoned="sorry", sorry=SCREEN | {"meets_need": False}
+        ),
         "screen or SMS: ticket": {"needs.cash.start": "ticket"} | points(ticket=SCREEN | {"next": "counter"}),
         "trivial staffed step: after the app": HOSTS | points(form__next="nod", nod=NOD),
         "more failures: app": points(form__failure_rate=fails + 0.05),

@@ -50,6 +50,7 @@ ASKED = {
         "survey",
     ),
     "help or apology": (failing(), failing("x", x=staffed("2 min")), "x"),
+    "error page": (failing(), failing("x", x=app("5 s")), "x"),
     "long step for all": (failing(), failing("x", "x", x=staffed("6 min")), "x"),
     "long survey in an app": (failing(), failing("x", "x", x=app("5 min")), "x"),
     "longer survey": (failing("x", "x", x=staffed("3 min")), failing("x", "x", x=staffed("5 min")), "x"),
@@ -112,9 +113,9 @@ def test_check_says_which_steps_serve_and_repair():
     steps = failing({"survey": 0.5, "advice": 0.5}, "survey", survey=staffed("65 s"), advice=ADVICE)
     journey = journeysim.load_journey(bank(door={"next": HALF}, **steps["touchpoints"]))
     assert describe_need_roles(journey) == [
-        "needs are met at counter",
-        "setbacks are repaired at advice",
-        "nothing is repaired at survey",
+        "counted as serving: counter",
+        "counted as repairs: advice",
+        "not counted as repairs: survey",
         "customers leave unserved at door",
     ]
 

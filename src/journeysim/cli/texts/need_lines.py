@@ -12,9 +12,12 @@ from journeysim.language import _, add_details, gettext_noop, translate_name
 Members = Callable[[NeedRoles], Collection[str]]
 
 _ROLES: tuple[tuple[str, Members], ...] = (
-    (gettext_noop("needs are met at {names}"), lambda roles: roles.services & roles.planned - roles.sequels),
-    (gettext_noop("setbacks are repaired at {names}"), lambda roles: roles.fixes),
-    (gettext_noop("nothing is repaired at {names}"), lambda roles: roles.sequels),
+    (
+        gettext_noop("counted as serving: {names}"),
+        lambda roles: roles.services & roles.planned - roles.sequels,
+    ),
+    (gettext_noop("counted as repairs: {names}"), lambda roles: roles.fixes),
+    (gettext_noop("not counted as repairs: {names}"), lambda roles: roles.sequels),
     (gettext_noop("customers leave unserved at {names}"), lambda roles: roles.unserved_exits),
 )
 
