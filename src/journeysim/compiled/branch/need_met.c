@@ -38,15 +38,21 @@ static int meets_need(const NeedArgs *in, int64_t row, int64_t setback, int ends
     return !in->is_in_vain[(first_role + in->touchpoint[setback]) * in->touchpoints + in->touchpoint[row]];
 }
 
+/* Returns whether a visit ends in a courtesy after something may have gone wrong. */
+static int is_consolation(const NeedArgs *in, Progress visit, int64_t last) {
+    int64_t number = in->visit[last];
+    int is_courtesy = in->is_courtesy[in->need[number] * in->touchpoints + in->touchpoint[last]];
+    return is_courtesy && (visit.setback != NONE || in->contact[number] > 1);
+}
+
 /* Stores the results of the visit that ends in the row `last`. */
 static void end_visit(const NeedArgs *in, Progress visit, int64_t last, int is_success) {
-    int64_t number = in->visit[last], role = in->need[number] * in->touchpoints + in->touchpoint[last];
+    int64_t number = in->visit[last];
     int is_first = in->contact[number] == 1, is_enquiry = in->is_enquiry && in->is_enquiry[number];
-    int is_consolation = in->is_courtesy[role] && (visit.setback != NONE || !is_first);
     int is_only_contact = is_first && !is_enquiry && !(in->awaited && in->awaited[number] != NONE);
 
     int64_t change = UNCHANGED, deciding = last, outcome = in->outcome[last];
-    if (visit.is_served || (is_success && !is_consolation)) {
+    if (visit.is_served || (is_success && !is_consolation(in, visit, last))) {
         change = MET;
         outcome = SERVED;
     } else if (visit.setback != NONE || (is_only_contact && visit.mishap != NONE)) {
@@ -72,7 +78,7 @@ EXPORT void judge_needs(const NeedArgs *args) {
         int64_t number = in->visit[row], ending = in->ending ? in->ending[number] : NO_KIND;
         int is_last = row + 1 == in->steps || in->visit[row + 1] != number;
         if (in->outcome[row] == SERVED) {
-            visit.is_served |= meets_need(in, row, visit.setback, is_last && ending == LOSS);
+            visit.is_served = visit.is_served || meets_need(in, row, visit.setback, is_last && ending == LOSS);
         } else if (in->is_needed[in->need[number] * in->touchpoints + in->touchpoint[row]]) {
             visit = (Progress){.setback = row, .mishap = row};
         } else {
