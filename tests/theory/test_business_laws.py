@@ -232,7 +232,13 @@ def test_a_change_and_its_reverse_agree_in_size(customers, failing):
 def test_frequent_use_of_an_app_is_not_priced_like_visits():
     app = {"arrivals": "40 per hour", "staff": {}, "touchpoints": {"desk": APP | {"failure_rate": 0.1}}}
     result = run_bank({"Mended": {FAILS: 0}}, app)
-    assert 1 < result["Mended"]["margin_per_year"] / result["Today"]["margin_per_year"] < 1.11
+    # Mending also keeps customers, which is no matter of pricing.
+    months = result.metrics.filter(scope="all", metric="customer_months")
+    mended, today = (
+        result[name]["margin_per_year"] / months.filter(option=name)["value"].sum()
+        for name in ("Mended", "Today")
+    )
+    assert 1 < mended / today < 1.11
 
 
 TELLER, SHAKY_APP = {"staff.tellers.count": 3}, {"touchpoints.use.failure_rate": 0.1}

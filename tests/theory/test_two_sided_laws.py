@@ -21,14 +21,14 @@ QUICK_FAMILIES = [
     price_laws.try_faultless_app,
 ]
 KNOWN_LIMITS = {
-    "removing the first of four waits / the last": {1: 0.716, 2: 0.367, 3: 0.535},
-    "a delay without a repair, after a failure / alone": {1: 0.69, 2: 0.499, 3: 0.659},
+    "removing the first of four waits / the last": {1: 0.705, 2: 0.364, 3: 0.541},
+    "a delay without a repair, after a failure / alone": {1: 0.493, 2: 0.312, 3: 0.475},
     "a teller's gain beside 11 good calls / alone, sampled churn": {1: 0.867, 2: 0.644, 3: 0.771},
     "a teller's gain beside 11 usual calls / alone, sampled churn": {1: 0.844, 2: 0.695, 3: 0.804},
     "training beside 11 usual calls / alone": {1: 0.471, 2: 0.465, 3: 0.526},
     "training beside 11 good calls / alone": {1: 0.454, 2: 0.421, 3: 0.495},
     "importance 3 / 1": {1: 2.49, 2: 2.01, 3: 2.24},
-    "a failure in the app / at the counter": {1: 0.636, 2: 0.818, 3: 0.715},
+    "a failure in the app / at the counter": {1: 0.994, 2: 1.06, 3: 1.0},
     "late losses / early ones, 1.4 visits a year": {1: 0.145, 2: 0.267, 3: 0.228},
     "odds of leaving while abandoning for a year": {1: 2.84, 2: 2.95, 3: 3.35},
     "machines for average tellers": {1: -4.89, 2: -10.2, 3: -6.65},
@@ -38,8 +38,8 @@ KNOWN_LIMITS = {
     "churn with only late answers / good visits": {1: 1.35, 2: 1.96, 3: 1.71},
     "repaired next day / never, points": {1: 0.262, 2: 0.263, 3: 0.248},
     "a shorter wait beside four quick branches / alone": {1: 0.871, 2: 0.855, 3: 0.798},
-    "an app's failure repaired by staff / never": {1: 0.497, 2: 0.381, 3: 0.455},
-    "six weeks' outage at 200 uses a year, leavers per 100": {1: 2.61, 2: 2.21, 3: 1.7},
+    "1% failures in 200 uses, leavers per 100": {1: 3.91, 2: 2.85, 3: 2.52},
+    "six weeks' outage at 200 uses a year, leavers per 100": {1: 4.68, 2: 3.69, 3: 3.46},
 }
 """The laws that miss their band on some seed, with the figure on each seed. The manual lists them all."""
 

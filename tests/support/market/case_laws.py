@@ -110,7 +110,7 @@ def try_poor_repairs(seed):
     days = {"on time": 4, "late": 6, "very late": 15}
     variants = {name: repair(delay("repair", each, accepted=5)) for name, each in days.items()} | {
         "never": fail(),
-        "apology": fail(sorry=desk(minutes=1 / 3)),
+        "apology": fail(sorry=desk(minutes=1 / 3, meets_need=False)),
         "three": fail_repeatedly(3, 0.02),
         "six": fail_repeatedly(6, 0.02),
     }
