@@ -10,14 +10,14 @@ import numpy as np
 
 from journeysim.branch.cases.delays import compile_delays
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.branch.model.routing import FollowUp
+from journeysim.branch.model.routing import FollowUp, find_follow_ups
 from journeysim.branch.sampling.durations import look_up_minutes
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.expected.planned_flows import count_planned_steps
 from journeysim.journey.expected.routes import iter_rule_shares
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.identity_key import cache_by_identity
-from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
+from journeysim.utils.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 _QUANTILES = (np.arange(16) + 0.5) / 16
 
@@ -36,6 +36,8 @@ class UsualDelay(NamedTuple):
 @cache_by_identity(maxsize=64)
 def list_usual_delays(journey: Journey) -> tuple[UsualDelay, ...]:
     """Return the planned delays of a map."""
+    if not find_follow_ups(journey):
+        return ()
     plan = compile_map(journey)
     kinds = product(range(len(plan.segments)), range(len(plan.needs)))
     return tuple(delay for kind in kinds for delay in _iter_delays(journey, plan, *kind))
@@ -46,7 +48,7 @@ def _iter_delays(journey: Journey, plan: BranchPlan, segment: int, need: int) ->
     steps = count_planned_steps(journey, *names)[plan.start[need]]
     tables, kind = compile_delays(plan), segment * len(plan.needs) + need
 
-    def look_up(table: FloatArray, follow_up: int) -> FloatArray:
+    def look_up(table: IntArray, follow_up: int) -> FloatArray:
         return look_up_minutes(tables.durations, np.full(_QUANTILES.size, table[follow_up, kind]), _QUANTILES)
 
     def count_cases(wait: FollowUp) -> float:

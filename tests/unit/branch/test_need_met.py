@@ -69,6 +69,13 @@ def test_the_blueprint_and_check_expect_as_many_to_leave_unserved(journey, step,
     assert compute_endings(journey).shares == pytest.approx({"other": 1 - unserved, LEFT_UNSERVED: unserved})
 
 
+def test_a_map_without_staff_and_times_serves_everybody():
+    assert (
+        simulate(bank(apply={"next": later("decision", 5)}, decision={}))["Today"]["never_served_fraction"]
+        == 0
+    )
+
+
 def test_a_letter_does_not_hide_that_the_visit_before_it_failed():
     run = simulate(failing(later("x"), x=LETTER))
     ended = run.cases["outcome"].drop_nulls()
