@@ -112,9 +112,10 @@ def is_declared(path, option):
 
 @pytest.mark.parametrize("path", FIELDS, ids=lambda path: ".".join(map(str, path)))
 def test_no_key_is_silently_ignored(path):
-    maps = [data for data in iter_maps(path) if data != MAP]
-    # The welcome has no server, so saying that it meets no need only repeats its default role.
-    maps = [data for data in maps if get_nested(data, ["touchpoints", "welcome", "meets_need"]) is not False]
+    plain = deepcopy(MAP)
+    if path[-1] == "meets_need":  # or the welcome, which takes time, would serve in place of the counter
+        plain["touchpoints"]["welcome"]["meets_need"] = False
+    maps = [data for data in iter_maps(path, plain) if data != plain]
     assert maps
     for data in maps:
         try:

@@ -10,7 +10,7 @@ import numpy as np
 
 from journeysim.branch.cases.delays import compile_delays
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.branch.model.routing import FollowUp, find_follow_ups
+from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.durations import look_up_minutes
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.expected.planned_flows import count_planned_steps
@@ -33,11 +33,13 @@ class UsualDelay(NamedTuple):
     ratios: FloatArray  # equally likely multiples of the acceptable wait, or 0 if it has none
 
 
+def list_usual_delays(journey: Journey, plan: BranchPlan) -> tuple[UsualDelay, ...]:
+    """Return the planned delays of a map, given the plan of any of its days."""
+    return _list_delays(journey) if plan.follow_ups else ()
+
+
 @cache_by_identity(maxsize=64)
-def list_usual_delays(journey: Journey) -> tuple[UsualDelay, ...]:
-    """Return the planned delays of a map."""
-    if not find_follow_ups(journey):
-        return ()
+def _list_delays(journey: Journey) -> tuple[UsualDelay, ...]:
     plan = compile_map(journey)
     kinds = product(range(len(plan.segments)), range(len(plan.needs)))
     return tuple(delay for kind in kinds for delay in _iter_delays(journey, plan, *kind))
