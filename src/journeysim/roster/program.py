@@ -422,7 +422,8 @@ class _RosterProgram(IntegerProgram):
                         fixed_count = sum(int(self._fixed_staff[group, kind][number]) for group in groups)
                         on_duty = np.sum([self._on_duty[group, kind][number] for group in groups], axis=0)
                         if not problem.always_staffed.get(where, True):
-                            on_duty += np.sum([self._on_break[name, kind][number] for name in groups], axis=0)
+                            on_break = [self._on_break[name, kind][number] for name in groups]
+                            on_duty += np.sum(on_break, axis=0)
                         self.add_soft_constraint(
                             _to_terms(on_duty),
                             people - fixed_count,

@@ -36,6 +36,7 @@ from journeysim.scenario.loading.scenario_loader import what_if
 from journeysim.scenario.options.building import load_map
 from journeysim.scenario.scenario import Scenario
 from journeysim.tables.labels import fold_label
+from journeysim.utils.units import FloatArray
 
 if TYPE_CHECKING:
     from journeysim.calibration.churn.customers import CustomerFit
@@ -143,7 +144,8 @@ def _fit_tickets(
     total, count = (
         np.bincount(arrays.person + 1, each, customers.height + 1) for each in (arrays.wait_min, None)
     )
-    table = customers.with_columns(mean_wait_min=(total / np.where(count > 0, count, np.nan))[1:])
+    divisor: FloatArray = np.where(count > 0, count, np.nan)
+    table = customers.with_columns(mean_wait_min=(total / divisor)[1:])
     return _fit_ratio(follow_table_rows(table), "table", tickets.source, new)
 
 

@@ -424,7 +424,8 @@ def _read_life_table(
         (lost < 0) | (lost > at_risk),
         gettext_noop("row {}: the customers who left must be among those counted"),
     )
-    start = ages - lengths * (edges[0] == 1 or (is_at_end and not lost[ages == 0].any()))
+    is_named_by_end = bool(edges[0] == 1 or (is_at_end and not lost[ages == 0].any()))
+    start = ages - lengths * is_named_by_end
     if (~is_known & (at_risk > 0) & (start >= 0)).any():
         sentence = gettext_noop(
             "{}: periods whose departures are empty were left out. If nobody left, write 0."

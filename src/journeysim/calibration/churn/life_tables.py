@@ -51,7 +51,9 @@ class LifeTable:
         begin = np.round(entry / step, 9)
         end = np.round(exit_ / step, 9)
         end = np.where(has_left, np.maximum(np.ceil(end), 1), end)
-        count, size = count * (end > begin), int(max(end.max(), begin.max())) + 1
+        count = count * (end > begin)
+        last: float = max(end.max(), begin.max())
+        size = int(last) + 1
 
         def sum_time_before(ages: FloatArray) -> FloatArray:
             """Return the time that customers would spend in each interval between age 0 and ``ages``."""

@@ -134,7 +134,8 @@ def fit_survey(answers: pl.DataFrame, journey: Journey, behaviour: Behaviour) ->
         below = ndtr((log_ratio + log_median[:, None]) / np.exp(log_sigma))
         by_cell = satisfied_at(threshold)
         after_wait = (np.diff(below, axis=1, prepend=0.0, append=1.0) * by_cell[1:]).sum(axis=1)
-        share = np.clip(np.where(wait > 0, after_wait, by_cell[0]), 0.01, 0.99)
+        share: FloatArray = np.where(wait > 0, after_wait, by_cell[0])
+        share = share.clip(0.01, 0.99)
         return -float((weight * (yes * np.log(share) + no * np.log1p(-share))).sum())
 
     start = float(np.log(max(answers["wait_min"].to_numpy().mean(), 0.05) * 4))
@@ -146,7 +147,8 @@ def fit_survey(answers: pl.DataFrame, journey: Journey, behaviour: Behaviour) ->
     by_group = theta[2:]
     if (group_of == len(own)) @ (yes + no) < MIN_ANSWERS:
         by_group[-1] = np.average(by_group[group_of], weights=yes + no)
-    median = np.exp([by_group[own.index(name) if name in own else -1] for name in segments]).round(2)
+    groups = [own.index(name) if name in own else -1 for name in segments]
+    median = np.exp(by_group[groups]).round(2)
 
     def draw_acceptable_min(wait_min: FloatArray, segment: IntArray) -> FloatArray:
         visit = np.arange(wait_min.size)

@@ -80,7 +80,9 @@ class _SkillMatrix:
         same, both, either = (
             np.tensordot(self.work, takes, 1) for takes in (one == other, one & other, one | other)
         )
-        return np.asarray(np.where(2 * both >= either, same / self.work.sum(), 0.0))
+        share: FloatArray = same / self.work.sum()
+        overlaps: BoolArray = 2 * both >= either
+        return np.where(overlaps, share, 0.0)
 
 
 def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:

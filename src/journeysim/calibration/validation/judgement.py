@@ -33,7 +33,9 @@ def by_row(sums: FloatArray, which: int) -> FloatArray:
     A row without customers gives NaN.
     """
     count = sums[CUSTOMERS]
-    return np.asarray(np.divide(sums[which], count, out=np.full(count.shape, math.nan), where=count > 0))
+    means: FloatArray = np.full(count.shape, math.nan)
+    np.divide(sums[which], count, out=means, where=count > 0)
+    return means
 
 
 def over_days(sums: FloatArray, which: int) -> Estimate:

@@ -269,7 +269,8 @@ class Appointments(StrictModel):
             times = [np.arange(opens, closes - every + 1, every) for opens, closes in hours.spans]
         else:
             open_min = np.cumsum([0, *(closes - opens for opens, closes in hours.spans)])
-            counts = np.diff(np.floor((self.per_day or 0) * open_min / open_min[-1] + 0.5))
+            due = (self.per_day or 0) * open_min / open_min[-1]
+            counts = np.diff(np.floor(due + 0.5))
             times = [
                 np.linspace(opens, closes, int(count), endpoint=False)
                 for (opens, closes), count in zip(hours.spans, counts, strict=True)

@@ -36,7 +36,8 @@ def count_cells(
 
     By default, everybody is counted.
     """
-    cell = np.where(is_retained[people], state.banks, state.bank[people]) * segments + state.segment[people]
+    cohort: IntArray = np.where(is_retained[people], state.banks, state.bank[people])
+    cell = cohort * segments + state.segment[people]
     return np.bincount(cell, minlength=(state.banks + 1) * segments).reshape(-1, segments).astype(np.float64)
 
 

@@ -48,7 +48,8 @@ def record_last_outcomes(state: State, ended: Sequence[EndedCases]) -> None:
     day, person, _index = np.hstack([each.rows for each in ended])
     latest_first = np.argsort(day, kind="stable")[::-1]
     people, first = np.unique(person[latest_first], return_index=True)
-    state.last_outcome[people] = outcome[latest_first[first]]
+    latest: IntArray = latest_first[first]
+    state.last_outcome[people] = outcome[latest]
 
 
 def sum_churn_by_outcome(state: State, risk: FloatArray, reported: CustomerFlows) -> dict[str, FloatArray]:

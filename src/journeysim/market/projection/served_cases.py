@@ -107,7 +107,9 @@ def _weigh_first_visits(first_visits: IntArray | FloatArray, walk_ins: FloatArra
     sampled, expected = walk_ins
     surplus = np.where(expected >= _MIN_EXPECTED_VISITS, sampled - expected, 0.0)
     # First visits include appointments, and exclude walk-ins who stay away from an unstaffed touchpoint.
-    return np.asarray(1 - surplus / np.maximum(np.maximum(first_visits, sampled), 1))
+    visits: FloatArray = np.maximum(first_visits, sampled)
+    share: FloatArray = surplus / np.maximum(visits, 1)
+    return 1 - share
 
 
 def _compute_rates(

@@ -125,7 +125,9 @@ def _select_joiners(
 ) -> Joiners:
     """Return which new customers enter a state, given their ``expected`` number by segment and draws."""
     chance = eligible_share * form.probability * _flag_segments(option.market, form)
-    return Joiners(people[u < chance[option.state.segment[people]]], expected * chance)
+    segment: IntArray = option.state.segment[people]
+    joins: BoolArray = u < chance[segment]
+    return Joiners(people[joins], expected * chance)
 
 
 def _admit_joiners(members: Members, joiners: Joiners) -> None:
@@ -288,7 +290,8 @@ def _average_by_segment(option: OptionState, is_counted: BoolArray, value: Float
     """Average a value of each person over some people, which gives 0 for a segment without any."""
     segment, size = option.state.segment[is_counted], len(option.market.segments)
     total, count = (np.bincount(segment, weight, size) for weight in (value[is_counted], None))
-    return np.asarray(total / np.maximum(count, 1))
+    divisor: IntArray = np.maximum(count, 1)
+    return total / divisor
 
 
 def _average_by_cell(option: OptionState, members: Members, ours: IntArray, value: FloatArray) -> FloatArray:
@@ -305,7 +308,8 @@ def _average_by_cell(option: OptionState, members: Members, ours: IntArray, valu
     mean = np.full(shape, total.sum() / max(size.sum(), 1))
     for axes in ((1, 2), (1,), ()):
         part, count = (each.sum(axis=axes, keepdims=True) for each in (total, size))
-        mean = np.where(count > 0, part / np.maximum(count, 1), mean)
+        own: FloatArray = part / np.maximum(count, 1)
+        mean = np.where(count > 0, own, mean)
     return mean
 
 

@@ -434,7 +434,8 @@ def _compute_hourly_utilisation(
         for values in (np.minimum(busy, on_duty), on_duty)
     ]
     work, time = (np.append(values, values.sum()) for values in by_hour)
-    return np.asarray(np.where(time > 0.0, work / np.where(time > 0.0, time, 1.0), np.nan))
+    divisor: FloatArray = np.where(time > 0.0, time, np.nan)
+    return np.asarray(work / divisor)
 
 
 def _count_present(
