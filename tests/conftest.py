@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import os
 import subprocess
@@ -13,7 +14,7 @@ import pytest
 from hypothesis import settings
 from pydantic import BaseModel
 
-from tests.support.shortcuts import shorten_holdout, shorten_market_warm_up
+from tests.support.shortcuts import repeat_last_reported_month, shorten_holdout, shorten_market_warm_up
 
 pytest_plugins = ["tests.support.machine", "tests.support.tiers"]
 
@@ -66,6 +67,13 @@ def pytest_make_collect_report(collector):
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Give all workers the same order."""
     items.sort(key=lambda item: item.path)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item):
+    """Apply the marker `rough_npv` to a test and to the fixtures that it sets up."""
+    with repeat_last_reported_month() if item.get_closest_marker("rough_npv") else contextlib.nullcontext():
+        return (yield)
 
 
 @pytest.fixture(scope="module", autouse=True)

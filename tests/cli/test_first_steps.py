@@ -14,6 +14,8 @@ from journeysim.language import Wording
 from journeysim.report import infer_export_format
 from journeysim.scenario.options.sweeps import is_baseline_in_grid, is_sweep_of_one_key, parse_grid
 
+pytestmark = pytest.mark.rough_npv
+
 MAP = {
     "journey": "Kiosk",
     "hours": {"mon": "09:00-11:00"},

@@ -20,7 +20,7 @@ from tests.support.docs import python_guide
 from tests.support.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
 from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
-from tests.support.shortcuts import shorten_roster_search
+from tests.support.shortcuts import repeat_last_reported_month, shorten_roster_search
 
 from journeysim import examples
 from journeysim.errors import InputError
@@ -80,7 +80,8 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
     shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
     names: dict[str, Any] = {"__name__": page}
     printed = ""
-    with sandbox.entered(page), shortcut():
+    # Only the markets that are scaled down, whose output is not quoted, report half a year or less.
+    with sandbox.entered(page), shortcut(), repeat_last_reported_month(at_most=6):
         for block, following in zip_longest(PAGES[page], PAGES[page][1:]):
             if displayed(block):
                 continue

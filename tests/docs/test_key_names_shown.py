@@ -13,6 +13,8 @@ from journeysim.market.parameters.presets import build_behaviour_schema
 from journeysim.scenario.scenario import build_scenario_schema
 from journeysim.teach import build_lesson_schema
 
+pytestmark = pytest.mark.rough_npv
+
 ROOT = Path(__file__).parents[2]
 FORMER_NAME = re.compile(
     r"\b(?:burn_in_months|if_reneged|first_day(?!`, `last_day)|sold_if_satisfied|first_months|by_strength)\b"

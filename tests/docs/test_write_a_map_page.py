@@ -16,6 +16,8 @@ from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.parsing import parse_question
 from journeysim.utils.text_tables import measure_display_width
 
+pytestmark = pytest.mark.rough_npv
+
 PAGES = {"en": ROOT / "docs/how-to/write-a-map.md", "zh": ROOT / "docs/zh/write-a-map.md"}
 SCENARIOS = {
     block.written_to.removesuffix(".yaml"): block.text

@@ -17,7 +17,7 @@ from journeysim.scenario.questions.measures import MEASURES
 from journeysim.scenario.questions.parsing import OF_WHOLE_OPTIONS, parse_question
 from journeysim.scenario.questions.words import list_vocabulary
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 
 BANK = """
 scenario: Loans

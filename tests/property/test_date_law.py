@@ -71,7 +71,8 @@ def draw_scenario(random, trial, *, has_market):
     if has_market:
         period = {"from": str(START + timedelta(7)), "until": str(START + timedelta(25))}
         options["Period"] = {"set": {f"{path}.mon": value}, "period": period}
-        scenario |= {"market": {"customers": 600, "months": 2}, "parameter_sampling": "central"}
+        scenario |= {"market": {"customers": 600, "months": 2, "warm_up_months": 2}}
+        scenario["parameter_sampling"] = "central"
     else:
         scenario["days"] = 20  # whole years would differ by their leap days
     return to_yaml(scenario)

@@ -16,6 +16,8 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.scenario import Scenario
 
+pytestmark = pytest.mark.rough_npv
+
 START, END, MONTHS = date(2027, 3, 1), date(2027, 8, 31), 6
 WALK_INS = 60
 CLOSE_A = {"branches.A.arrivals.volume_factor": 0}

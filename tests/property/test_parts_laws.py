@@ -15,7 +15,7 @@ from journeysim.answer.estimates.scorecard import get_scorecard
 from journeysim.answer.estimates.workloads import _compute_wrap_up_min
 from journeysim.report.drawing.slide.persona import build_slide
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 MARKET = {"market": {"customers": 2000, "months": 2, "warm_up_months": 1}, "parameter_sampling": "central"}
 
 

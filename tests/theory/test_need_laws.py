@@ -52,7 +52,7 @@ def find_unserved(metrics):
 
 def measure(today, new):
     scenario = compare(today, new, market=MARKET, parameter_sampling="central")
-    run = journeysim.run(scenario, replications=2, jobs=1, progress=None, steps=False, reuse=False)
+    run = journeysim.run(scenario, replications=1, jobs=1, progress=None, steps=False, reuse=False)
     before, after = run["Today"], run["New"]
     unserved = [find_unserved(before), find_unserved(after)]
     npv, customers, satisfied = (

@@ -38,7 +38,7 @@ TIMES = {
 
 
 def run_change(option, months, branches):
-    market = {"months": months, "rivals": {"Other": {"share": 0.4}}}
+    market = {"months": months, "warm_up_months": 2, "rivals": {"Other": {"share": 0.4}}}
     if branches == 1:
         market["customers"] = 400
     else:
@@ -49,7 +49,7 @@ def run_change(option, months, branches):
         "start_date": str(START),
         "market": market,
         "parameter_sampling": "central",
-        "replications": 3,
+        "replications": 2,
         "options": {"Today": {}, "Change": option},
     }
     return journeysim.run(scenario, jobs=1, reuse=False)

@@ -19,6 +19,8 @@ from tools.python_reference import list_entries
 
 import journeysim
 
+pytestmark = pytest.mark.rough_npv
+
 FEW = {"replications": 2, "jobs": 1, "progress": None}
 OPTIONS = {"Today": {}, "=Three": {"staff.tellers.count": 3}}
 

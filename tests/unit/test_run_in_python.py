@@ -26,6 +26,8 @@ from journeysim.search.texts.page import metric_column
 from journeysim.search.texts.sensitivity import unit_text
 from journeysim.utils.results import Result
 
+pytestmark = pytest.mark.rough_npv
+
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
 SMALL = {"options": OPTIONS, "days": 1, "replications": 2}
 

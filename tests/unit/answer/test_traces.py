@@ -16,6 +16,8 @@ import journeysim
 from journeysim import InputError, report
 from journeysim.answer import traces
 
+pytestmark = pytest.mark.rough_npv
+
 OPTIONS = {"Today": {}, "Video": VIDEO}
 GRAPH = nx.relabel_nodes(nx.watts_strogatz_graph(400, 8, 0.1, seed=1), lambda node: f"C{node}")
 STORY = ["option", "story"]

@@ -29,7 +29,7 @@ from journeysim.journey.checks.unclear_needs import find_unclear_steps
 from journeysim.running.execution import Execution
 from journeysim.search.budget import spend
 
-pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
+pytestmark = [pytest.mark.filterwarnings("ignore::UserWarning"), pytest.mark.rough_npv]
 SURVEYED = {"counter": staffed("5 min", next="survey"), "survey": app("30 s")}
 HALF, NO_NEED = half("counter"), {"meets_need": False}
 

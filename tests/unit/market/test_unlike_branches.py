@@ -60,6 +60,7 @@ def make_bank(changes: dict[str, Any], **maps: dict[str, Any]) -> Scenario:
     ],
     ids=["busier", "closes later", "never opened", "appointments"],
 )
+@pytest.mark.rough_npv
 def test_four_in_five_walk_ins_reach_an_open_branch(changes, maps, branch, visits):
     found = run_months(make_bank(CLOSE_A | changes, **maps))
     assert found.options[1].by("branch")[branch]["visits_per_day"].mean == pytest.approx(visits, rel=0.04)
@@ -86,6 +87,7 @@ def test_staff_terms_cover_all_branches(changes, lines):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_backlog_outcome_and_hours_of_a_later_branch_are_reported():
     assess = {"service_time": "30 min", "served_by": "clerks", "lane": "back", "without_customer": True}
     quiet = {"arrivals.per_hour": 4}
@@ -103,6 +105,7 @@ def test_backlog_outcome_and_hours_of_a_later_branch_are_reported():
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_costs_and_findings_cover_a_later_branch():
     kiosk = {"hours": {"mon": "09:00-11:00"}, "arrivals.per_hour": 2}
     loans = {
@@ -160,6 +163,7 @@ def test_ranking_counts_the_own_visits_of_each_option(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_customers_go_to_the_nearest_branch_that_the_answer_names():
     branches = {name: {"customers": 1000, "journey": BRANCH} for name in "ABC"}
     branches["A"]["nearest"] = "C"
@@ -198,6 +202,7 @@ def test_closure_without_rivals_loses_the_same_visits_and_business():
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_measured_gap_and_slots_name_a_later_branch():
     quiet = {"arrivals.per_hour": 2}
     own = {
@@ -235,6 +240,7 @@ def test_recorded_days_name_their_branches(tmp_path, changes, kind):
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
 @pytest.mark.parametrize(("minutes", "is_pooled"), [(60, True), (5, False)])
+@pytest.mark.rough_npv
 def test_answer_names_pooled_backlogs_and_a_removed_step_with_files(minutes, is_pooled):
     file, paid = {"lane": "back", "without_customer": True}, [{"to": "leave", "outcome": "paid"}]
     loans = {

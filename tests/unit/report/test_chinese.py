@@ -17,6 +17,8 @@ from journeysim.report import report_html, write_workbook
 from journeysim.report.html import journey_picture
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
+pytestmark = pytest.mark.rough_npv
+
 SCENARIO = """\
 scenario: 加一个窗口
 journey:

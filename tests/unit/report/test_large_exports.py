@@ -21,6 +21,8 @@ from journeysim.report import export
 from journeysim.review.bank_month import _write_branch_records
 from journeysim.tables.parquet_files import stream_parquet
 
+pytestmark = pytest.mark.rough_npv
+
 DESK = {
     "journey": "Desk",
     "arrivals": "5 per hour",

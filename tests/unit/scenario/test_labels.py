@@ -18,6 +18,8 @@ from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario import collect_scenario_texts
 
+pytestmark = pytest.mark.rough_npv
+
 MAP = """\
 journey: Surgery
 description: Two doctors.

@@ -23,6 +23,8 @@ from journeysim.scenario.loading.scenario_loader import load_scenario, scenario_
 from journeysim.search.ranking import reload_scenario
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 
+pytestmark = pytest.mark.rough_npv
+
 MAP = """\
 journey: Two days on record
 hours: {open: 09:00, close: 12:00}

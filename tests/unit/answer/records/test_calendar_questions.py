@@ -11,6 +11,8 @@ from journeysim.answer.records import calendar_metrics
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.parsing import parse_question
 
+pytestmark = pytest.mark.rough_npv
+
 PERMITS = """
 scenario: Permits
 replications: 2

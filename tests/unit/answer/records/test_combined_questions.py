@@ -20,6 +20,8 @@ from journeysim.scenario.questions.answerable import Answerable
 from journeysim.scenario.questions.measures import Limit, RecordQuestion
 from journeysim.scenario.questions.parsing import parse_question
 
+pytestmark = pytest.mark.rough_npv
+
 POST = """
 scenario: Post office
 replications: 3

@@ -9,7 +9,7 @@ from journeysim.language import use_language
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.parsing import parse_question
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 
 SHOP = """
 scenario: Shop

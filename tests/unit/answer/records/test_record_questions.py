@@ -27,7 +27,7 @@ from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.parsing import parse_question
 from journeysim.scenario.resolved import RESULTS
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 
 TOWN = """
 scenario: Two branches
@@ -300,6 +300,7 @@ def test_the_label_of_a_day_asks_for_the_same_figure(question, language):
     with use_language(language):
         rows = read_rows(question)
         assert len(rows) == 5
+        learn(run, rows)  # in one replay
         for label, levels in rows.items():
             assert read_rows(label)[label] == pytest.approx(levels, nan_ok=True)
 

@@ -25,6 +25,8 @@ from journeysim.running.reuse.lookup import Reuse
 from journeysim.scenario.questions.measures import DIMENSIONS, MEASURES, Limit, RecordQuestion as Question
 from journeysim.statistics import estimate_mean
 
+pytestmark = pytest.mark.rough_npv
+
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
 BY_WAIT = Question("satisfaction", dimension="wait")
 DESK = {

@@ -12,6 +12,8 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.language import use_language
 from journeysim.scenario.questions.parsing import parse_question
 
+pytestmark = pytest.mark.rough_npv
+
 
 def run_desks(options, share="20%", tellers=3, agents=2, arrivals=20, **settings):
     journey = {

@@ -14,7 +14,7 @@ from journeysim.answer.short.replies import route_question
 from journeysim.running.execution import Execution
 from journeysim.scenario.questions.measures import RecordQuestion
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 
 COUNTER = {"served_by": "tellers", "service_time": "5 min"}
 BRANCH = {

@@ -20,6 +20,8 @@ from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.scenario.questions.names import find_place
 from journeysim.search.first_ideas import _suggest_for_waits
 
+pytestmark = pytest.mark.rough_npv
+
 BRANCH = """
 scenario: Counter
 replications: 3

@@ -14,7 +14,7 @@ from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.branch.simulate import simulate_batches
 from journeysim.journey.checks.outcomes import can_end_between_visits
 
-pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+pytestmark = [pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"), pytest.mark.rough_npv]
 SIGN = {"work": contact(next=DONE)}
 GIVES_UP = {"after": {"constant": "10 days"}, "patience": {"constant": "3 days"}}
 

@@ -17,7 +17,11 @@ from journeysim.scenario.loading.scenario_loader import parse_scenario
 from journeysim.statistics import Estimate
 from journeysim.teach.generated_lessons import generate_lessons
 
-pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::journeysim.InputWarning")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.filterwarnings("ignore::journeysim.InputWarning"),
+    pytest.mark.rough_npv,
+]
 
 BRANCH = """
 scenario: Help

@@ -34,6 +34,8 @@ from journeysim.report.figures.options import build_metric_label
 from journeysim.report.sheet import wrap_label
 from journeysim.utils.text_tables import measure_display_width
 
+pytestmark = pytest.mark.rough_npv
+
 Names = Sequence[str]
 Draw = Callable[[Names, float | None, Run], Figure]
 

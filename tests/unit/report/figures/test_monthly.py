@@ -13,6 +13,8 @@ from journeysim import report
 from journeysim.report.sheet import make_line_styles
 from journeysim.utils.tones import BASELINE_COLOUR, OPTION_COLOUR, SEVERAL_OPTION_COLOURS
 
+pytestmark = pytest.mark.rough_npv
+
 OPTION = "Slow counter"
 OPTIONS = {"Today": {}, OPTION: {"touchpoints.counter.service_time": "30 min"}}
 

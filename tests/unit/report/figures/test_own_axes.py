@@ -10,6 +10,8 @@ from tests.support.market.small_town import BRANCH, simulate, town
 
 from journeysim import report, search
 
+pytestmark = pytest.mark.rough_npv
+
 FIGURES = [
     name for name in report.__all__ if inspect.signature(getattr(report, name)).return_annotation == "Figure"
 ]

@@ -115,6 +115,7 @@ def assert_as_from_scratch(result, scenario, **settings):
 @pytest.mark.parametrize(
     "seed", [*range(6), *(pytest.param(n, marks=pytest.mark.claims) for n in range(6, 54))]
 )
+@pytest.mark.rough_npv
 def test_random_pairs_of_scenarios(seed, tmp_path):
     rng = random.Random(seed)
     market, keys = MARKETS[seed % len(MARKETS)], {"journey": rng.choice([JOURNEY, JOURNEY, CASES])}
@@ -264,6 +265,7 @@ def test_another_data_file_or_version_prevents_reuse(simulated, tmp_path, monkey
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", ["archive", "swapped", "saved run", "no folder", "full"])
+@pytest.mark.rough_npv
 def test_a_fault_only_costs_time(fault, simulated, tmp_path, monkeypatch):
     if fault == "no folder":
         (tmp_path / "cache").write_text("a file is in the way")

@@ -14,7 +14,7 @@ from journeysim.errors import InputError
 from journeysim.scenario.effects.closures import list_closures
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
-pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+pytestmark = [pytest.mark.filterwarnings("ignore::journeysim.InputWarning"), pytest.mark.rough_npv]
 
 MAP = """
 journey:

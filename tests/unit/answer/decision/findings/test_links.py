@@ -11,6 +11,8 @@ from journeysim import report
 from journeysim.answer.recommendation import describe_basis
 from journeysim.answer.remarks import collect_assumptions
 
+pytestmark = pytest.mark.rough_npv
+
 RATIO = "behaviour.churn.hazard_ratio_per_minute"
 
 

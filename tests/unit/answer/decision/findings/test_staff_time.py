@@ -24,7 +24,7 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.language import use_language
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 
-pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+pytestmark = [pytest.mark.filterwarnings("ignore::journeysim.InputWarning"), pytest.mark.rough_npv]
 
 SCENARIO = """
 scenario: Checks

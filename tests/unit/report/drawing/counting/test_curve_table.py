@@ -22,6 +22,7 @@ pytestmark = [
     pytest.mark.slow,
     pytest.mark.usefixtures("short_market_warm_up"),
     pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"),
+    pytest.mark.rough_npv,
 ]
 
 NAME = "satisfied-so-far"

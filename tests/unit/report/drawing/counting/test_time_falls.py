@@ -11,7 +11,7 @@ from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.report.drawing import build_slide
 from journeysim.report.drawing.counting.tally import Part
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("short_market_warm_up")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("short_market_warm_up"), pytest.mark.rough_npv]
 
 DONE = {"next": [{"to": "leave", "outcome": "done"}]}
 
