@@ -55,6 +55,9 @@ SHORTCUTS = {
 }
 """Patches that skip work on results that a page does not quote."""
 
+QUOTING_SHORT_MARKETS = {"docs/how-to/search.md"}
+"""Markets of up to six months are scaled-down ones and get a rough NPV. These pages quote such an NPV."""
+
 BEFORE_A_RELEASE = {"docs/reference/cli.md", "docs/zh/roster.md"}
 """Pages whose examples take about a minute."""
 
@@ -80,8 +83,8 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
     shortcut = SHORTCUTS.get(page, contextlib.nullcontext)
     names: dict[str, Any] = {"__name__": page}
     printed = ""
-    # Only the markets that are scaled down, whose output is not quoted, report half a year or less.
-    with sandbox.entered(page), shortcut(), repeat_last_reported_month(at_most=6):
+    short_months = 0 if page in QUOTING_SHORT_MARKETS else 6
+    with sandbox.entered(page), shortcut(), repeat_last_reported_month(short_months):
         for block, following in zip_longest(PAGES[page], PAGES[page][1:]):
             if displayed(block):
                 continue

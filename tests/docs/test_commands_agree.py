@@ -14,7 +14,7 @@ from tests.support.docs.blocks import blocks
 
 from journeysim.search import SelectionRule
 
-pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
+pytestmark = pytest.mark.slow
 
 SCENARIOS = {
     f"{source}-{block.written_to.removesuffix('.yaml')}": block.text

@@ -35,6 +35,7 @@ def test_animation_is_small_and_moves(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["README.md", pytest.param("README.zh.md", marks=pytest.mark.claims)])
+@pytest.mark.rough_npv
 def test_commands_in_the_table_work_on_a_shorter_example(name, tmp_path, monkeypatch):
     use_blank_towns(monkeypatch)
     (example,) = [block for block in blocks(ROOT / name) if block.written_to]

@@ -68,6 +68,7 @@ def test_the_main_results_are_still_a_data_frame(comparison):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_saving_later_gives_the_folder_that_saving_at_once_does(scenario, comparison, tmp_path):
     rules = {"mine": Silence()}
     at_once = journeysim.compare(scenario, VARIANTS, rules=rules, out=tmp_path / "runs", **QUICK)

@@ -97,6 +97,7 @@ def test_which_options_leave_the_service_as_it_is(option, expected):
 @pytest.mark.slow
 @pytest.mark.parametrize("settings", [{}, MARKET])
 @pytest.mark.parametrize(("changes", "reason"), [(LONGER, "only_expectations"), ({LATE: 0}, "only_scores")])
+@pytest.mark.rough_npv
 def test_such_an_option_is_shown_but_not_ranked(changes, reason, settings):
     result = run({"set": changes}, **settings)
     answer = build_short_answer(result)
@@ -107,6 +108,7 @@ def test_such_an_option_is_shown_but_not_ranked(changes, reason, settings):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_a_longer_promise_at_one_branch_is_not_ranked():
     branches = {"North": {"customers": 1000}, "South": {"customers": 1000}}
     market = {"months": 3, "warm_up_months": 3, "branches": branches}

@@ -105,7 +105,6 @@ def test_backlog_outcome_and_hours_of_a_later_branch_are_reported():
 
 
 @pytest.mark.slow
-@pytest.mark.rough_npv
 def test_costs_and_findings_cover_a_later_branch():
     kiosk = {"hours": {"mon": "09:00-11:00"}, "arrivals.per_hour": 2}
     loans = {

@@ -58,6 +58,7 @@ def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["card-pickup-60ef5574", "a-quarter-of-cards-d193e8c6"])
 @pytest.mark.usefixtures("short_market_warm_up")
+@pytest.mark.rough_npv
 def test_no_saved_figure_enters_a_picture_of_a_new_simulation(name, tmp_path, monkeypatch):
     use_blank_towns(monkeypatch)
     folder = shutil.copytree(ROOT / "tests/kept/3/runs" / name, tmp_path / "run")

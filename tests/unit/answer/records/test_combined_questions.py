@@ -142,6 +142,7 @@ def test_a_copied_label_asks_for_the_same_rows(scenario, text, language):
         rows = read_rows(text)
         assert {row.label for row in build_short_answer(run.ask(text)).rows if row.is_asked} == set(rows)
         assert len(rows) > 2
+        learn(run, rows)  # in one replay
         for label, level in rows.items():
             assert read_rows(label)[label] == pytest.approx(level), label
 

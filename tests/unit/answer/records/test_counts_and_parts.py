@@ -2,7 +2,7 @@
 
 import pytest
 from tests.support.answers import read_table, read_values
-from tests.support.ferry import simulate
+from tests.support.ferry import learn, simulate
 
 from journeysim.answer.short.answer import build_short_answer
 from journeysim.language import use_language
@@ -151,7 +151,9 @@ def test_a_label_with_a_period_asks_for_its_row(scenario, question, language):
     run = simulate(scenario)
     with use_language(language):
         rows = build_short_answer(run.ask(question)).rows
-        for label in (row.label.strip() for row in rows if row.is_asked or row.link == "money"):
+        labels = [row.label.strip() for row in rows if row.is_asked or row.link == "money"]
+        learn(run, labels)  # in one replay
+        for label in labels:
             answer = build_short_answer(run.ask(label))
             assert not answer.absences
             assert label in [row.label.strip() for row in answer.rows]

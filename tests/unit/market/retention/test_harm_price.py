@@ -22,6 +22,7 @@ def test_price_gives_way_only_if_harm_would_explain_nearly_all_switching(service
     ("wait", "entered", "language", "is_noted"),
     [(30, True, "en", True), (30, True, "zh", True), (1, True, "en", False), (30, False, "en", False)],
 )
+@pytest.mark.rough_npv
 def test_answer_notes_a_churn_rate_that_lowers_the_price(wait, entered, language, is_noted):
     journey = {
         "journey": "Slow",
