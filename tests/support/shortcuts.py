@@ -39,7 +39,7 @@ def repeat_last_reported_month(at_most=math.inf):
     """Copy a market's last reported month in place of those that only the NPV needs, in this process.
 
     The reported months stay exact, and there is still an NPV and an answer. A market that reports more than
-    ``at_most`` months is simulated in full.
+    ``at_most`` months, or whose baseline has customer states, is simulated in full.
     """
     from journeysim.market.projection.replication import WarmMarket
 
@@ -47,7 +47,7 @@ def repeat_last_reported_month(at_most=math.inf):
 
     def project_and_repeat(warm, options, baseline=None, *arguments, stop_after=None, **keywords):
         reported = warm.option_state.market.reported_months
-        if stop_after is not None or reported > at_most:
+        if stop_after is not None or reported > at_most or warm.option_state.market.states:
             return project(warm, options, baseline, *arguments, stop_after=stop_after, **keywords)
         filled = []
         for projection in project(warm, options, baseline, *arguments, stop_after=reported, **keywords):

@@ -115,7 +115,6 @@ def assert_as_from_scratch(result, scenario, **settings):
 @pytest.mark.parametrize(
     "seed", [*range(6), *(pytest.param(n, marks=pytest.mark.claims) for n in range(6, 54))]
 )
-@pytest.mark.rough_npv
 def test_random_pairs_of_scenarios(seed, tmp_path):
     rng = random.Random(seed)
     market, keys = MARKETS[seed % len(MARKETS)], {"journey": rng.choice([JOURNEY, JOURNEY, CASES])}
