@@ -264,7 +264,6 @@ def test_another_data_file_or_version_prevents_reuse(simulated, tmp_path, monkey
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", ["archive", "swapped", "saved run", "no folder", "full"])
-@pytest.mark.rough_npv
 def test_a_fault_only_costs_time(fault, simulated, tmp_path, monkeypatch):
     if fault == "no folder":
         (tmp_path / "cache").write_text("a file is in the way")
