@@ -51,7 +51,8 @@ function addListeners() {
   $("main").onpointerdown = $("main").onpointermove = (event) => event.buttons && getScreen().onPointer?.(event);
   $("#back").onclick = goBack;
   $("#more").onclick = openMenu;
-  $("#menu").onclose = blurButton;
+  // The event is delivered later, when the next key may have opened the dialog again.
+  $("#menu").onclose = () => $("#menu").open || blurButton();
   addEventListener("click", ({ detail }) => {
     document.body.classList.remove("blank");
     if (detail) blurButton();
