@@ -78,17 +78,19 @@ class _ClusterExecutor(Executor):
         import asyncio
 
         call = cloudpickle.dumps(_CheckedCall(self._versions, partial(fn, *args, **kwargs)))
-        # Without pure=False, Dask would return the cached result of an identical call.
-        task = self._client.submit(pickle.loads, call, pure=False)
 
         # Dask's own executor mistakes a result for an error if its worker is lost just after sending it.
-        async def fetch() -> T:
-            result: T = await task
-            return result
+        # This runs in Dask's thread, where Ctrl-C cannot leave a task half made.
+        async def run() -> T:
+            # Without pure=False, Dask would return the cached result of an identical call.
+            task = self._client.submit(pickle.loads, call, pure=False)
+            try:
+                result: T = await task
+                return result
+            finally:
+                task.release()
 
-        future = asyncio.run_coroutine_threadsafe(fetch(), self._client.loop.asyncio_loop)
-        future.add_done_callback(lambda _: task.release())
-        return future
+        return asyncio.run_coroutine_threadsafe(run(), self._client.loop.asyncio_loop)
 
 
 class Cluster:
@@ -191,6 +193,8 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
     quietly = {"distributed.admin.large-graph-warning-threshold": "1 TB"}
     with _silence_dask_logs(), dask.config.set(quietly):
         client = _connect_client(address)
+        # The loop reports the errors of cancelled tasks as they are collected, which can be after this block.
+        client.loop.asyncio_loop.set_exception_handler(lambda _loop, _context: None)
         try:
             workers = _wait_for_workers(client, address)
             _check_versions(client)
