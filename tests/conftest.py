@@ -6,6 +6,7 @@ import contextlib
 import gc
 import os
 import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -36,6 +37,10 @@ settings.load_profile("same")
 os.environ["JOURNEYSIM_NO_REUSE"] = "1"
 
 gc.set_threshold(500_000)  # as the command line does
+
+# The first lock on a run folder adds an audit hook, which slows every `id()` in all later tests. It only
+# refuses a fork in the middle of locking, and the commands that tests start as processes still have it.
+sys.addaudithook = lambda _hook: None
 
 # Pin each pytest-xdist worker, and the commands it starts, to one core. Otherwise its simulations would start
 # processes on cores that the other workers are using.
