@@ -11,6 +11,7 @@ import pytest
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 from tests.support.docs.blocks import blocks
+from tests.support.shortcuts import repeat_last_reported_month
 
 from journeysim.search import SelectionRule
 
@@ -105,7 +106,8 @@ def test_commands_agree_or_say_why_not(name, tmp_path):
         assert ("82% in 30 s" if name == "guide-hotline" else "80% in ") in text
 
     varied = f"touchpoints.{VARIED.get(name, 'counter')}.service_time"
-    with mock.patch("journeysim.search.sensitivity_analysis.HYPERCUBE_SIZE", REPLICATIONS):
+    small_cube = mock.patch("journeysim.search.sensitivity_analysis.HYPERCUBE_SIZE", REPLICATIONS)
+    with small_cube, repeat_last_reported_month():  # only the wording is checked
         text, _ = reader.ask("sensitivity", f"--replications 2 --vary {varied}")
     assert "not an option's gain" in text
     assert "--option" in text

@@ -18,6 +18,8 @@ from journeysim.answer.short.answer import build_short_answer
 from journeysim.branch.metrics import Metric
 from journeysim.explore.verdict import judge_what_if
 
+pytestmark = pytest.mark.rough_npv
+
 FIRST_SEED = int(os.environ.get("JOURNEYSIM_VERDICT_SEED", "0"))
 SEEDS = range(FIRST_SEED, FIRST_SEED + 6)
 MARKET = {"customers": 1500, "months": 2, "warm_up_months": 1}

@@ -10,7 +10,7 @@ from tests.support.market.small_town import simulate, town
 import journeysim
 from journeysim import Exposures, InputError, MarketRules
 
-pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+pytestmark = [pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning"), pytest.mark.rough_npv]
 
 MODEL = "market.word_of_mouth.model"
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
@@ -68,7 +68,6 @@ def test_the_main_results_are_still_a_data_frame(comparison):
 
 
 @pytest.mark.slow
-@pytest.mark.rough_npv
 def test_saving_later_gives_the_folder_that_saving_at_once_does(scenario, comparison, tmp_path):
     rules = {"mine": Silence()}
     at_once = journeysim.compare(scenario, VARIANTS, rules=rules, out=tmp_path / "runs", **QUICK)

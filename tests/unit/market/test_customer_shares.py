@@ -70,6 +70,7 @@ def read_metric(result, metric):
         (f"{SHOPS}, {BOOKED}, {NO_WALK_INS}", NETWORK, [200, 200, 600], [5, 100 / 9, 100 / 3]),
     ],
 )
+@pytest.mark.rough_npv
 def test_run_has_the_customers_and_visits_that_check_expects(load, changes, market, customers, visits_a_day):
     scenario = load(changes, market)
     expected, visits = count_customers_and_visits(scenario.baseline_option.market)

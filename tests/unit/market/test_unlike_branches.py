@@ -177,6 +177,7 @@ def test_customers_go_to_the_nearest_branch_that_the_answer_names():
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_short_answer_names_the_receiver_of_each_closure():
     branches = {name: {"customers": 1000, "journey": BRANCH} for name in "ABC"}
     options = {"Today": {}, "One": {"set": CLOSE_A}, "Two": {"set": {"branches.B.arrivals.volume_factor": 0}}}

@@ -214,6 +214,7 @@ def test_reused_options_are_not_claimed(scenario):
 @pytest.mark.usefixtures("with_reuse")
 @pytest.mark.parametrize("jobs", ["1", *["2"] * CAN_FORK])
 @pytest.mark.parametrize("scenario", [PLAIN, MARKET], ids=["plain", "market"])
+@pytest.mark.rough_npv
 def test_a_difference_keeps_no_results_and_its_advice_works(scenario, jobs, tmp_path, monkeypatch):
     options = {name: OPTIONS[name] for name in ("Today", "Two")}  # the baseline passes, and is saved first
     (tmp_path / "s.yaml").write_text(yaml.safe_dump(scenario | {"options": options}, sort_keys=False))

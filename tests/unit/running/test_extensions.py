@@ -5,10 +5,9 @@ from __future__ import annotations
 import contextlib
 import json
 import shlex
-import subprocess
-import sys
 
 import pytest
+from tests.support.commands import journeysim as command
 
 from journeysim.answer import finished_run
 from journeysim.answer.finished_run import open_run, run
@@ -61,7 +60,8 @@ def list_runs(result):
 def follow_hint(result):
     (note,) = result.notes
     _, *arguments = shlex.split(note.partition("resume it with ")[2])
-    subprocess.run([sys.executable, "-m", "journeysim", *arguments, "--jobs", "1"], check=True)
+    done = command(*arguments, "--jobs", "1")
+    assert done.returncode == 0, done.stderr
 
 
 @pytest.mark.parametrize("is_of_1_2_0", [False, True])

@@ -7,6 +7,7 @@ from journeysim.branch.sampling.draws import _compile_durations
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_more_replications_leave_no_more_tables_of_durations():
     def count_tables(replications):
         _compile_durations.cache_clear()

@@ -255,6 +255,7 @@ def test_run_stops_at_the_replication_limit(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_stop_rule_applies_to_market_runs(tmp_path):
     text = write_market(tmp_path).read_text()
     rule = "replications: {until: {satisfied_fraction: 0.5, customers_end: 50}, at_most: 60}"

@@ -10,7 +10,7 @@ import pytest
 from tests.support.pages.shop_lessons import FASTER, SLOWER, teach
 from tests.support.pages.trainer_page import go_to, read_drawn_texts, record_drawn_texts, step
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rough_npv]
 
 
 @pytest.fixture(scope="module")

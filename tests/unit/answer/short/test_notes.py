@@ -103,6 +103,7 @@ def test_a_negative_cost_is_read_back_as_a_saving():
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_closing_a_branch_gets_no_note_on_its_paid_time():
     market = {
         "months": 3,

@@ -45,6 +45,7 @@ def test_each_option_has_its_own_target(scenario):
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
 def test_the_main_table_has_a_row_for_every_target(scenario):
     run = journeysim.run(scenario, jobs=1, steps=False, progress=None)
     for metric in ("rating_stars", "complaints", "acquired", "told_bad", "lost"):

@@ -52,6 +52,7 @@ def test_check_warns_only_of_people_for_whom_nothing_pays(option, wage, count):
     "settings",
     [{}, {"market": {"customers": 3000, "months": 1, "warm_up_months": 1}, "parameter_sampling": "central"}],
 )
+@pytest.mark.rough_npv
 def test_saving_is_qualified_by_the_missing_wages(settings):
     run = simulate({"Swap": SWAP}, **settings)
     assert "omits some staff's wages" in read_verdict(run)
