@@ -113,7 +113,11 @@ AS_QUEUE = {"set": UNFELT["set"] | {"behaviour.waiting.app_as_queue": 1}}
 @pytest.mark.parametrize(
     ("channel", "scenario", "expected"),
     [
-        ("app", None, "form: beyond 5 min a visit, every 10 min in the app feels like a day of waiting"),
+        (
+            "app",
+            None,
+            "form: beyond 5 min a visit, every 10 min of the customer's own work feels like a day",
+        ),
         ("Web", None, "form: scored as an app form: beyond 5 min a visit, every 10 min in the app"),
         (
             "app",
@@ -134,7 +138,7 @@ def test_time_in_an_app_is_read_back(check, channel, scenario, expected):
     [
         ({}, DESK, None, "each day lowers satisfaction a little"),
         ({"acceptable_wait": "5 days"}, DESK, None, "a little, and more beyond the acceptable wait"),
-        ({"after": "2 h"}, DESK, None, "only if it runs into another day"),
+        ({"after": "2 h"}, DESK, None, "a little, and 8 hours count as a day"),
         ({}, DESK | {"kano": "attractive"}, None, "for the bank here, add acceptable_wait)"),
         ({}, DESK, UNFELT, "do not lower satisfaction (because the behaviour has effort.time: 0)"),
         ({"acceptable_wait": "5 days"}, DESK, UNFELT, "only time beyond the acceptable wait lowers"),

@@ -36,6 +36,7 @@ SCORED_ONCE = {
     "deadline",
     "score_if_late",
     "status_enquiries",
+    "rework",
     "in_parallel",
     "without_customer",
     "if_abandoned",

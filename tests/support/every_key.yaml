@@ -140,6 +140,7 @@ cases:
           after: 1 day
           patience: 10 days
           acceptable_wait: 2 days
+          rework: true
           status_enquiries: {to: status, per_week: [0.2]}
         - {to: leave, outcome: lost}
       next:
@@ -148,6 +149,7 @@ cases:
           after: 2 days
           patience: 30 days
           acceptable_wait: 10 days
+          rework: true
           status_enquiries: {to: status, per_week: [0.1, 0.3]}
     review:
       served_by: reviewers

@@ -30,8 +30,9 @@ def flag_counted_waits(
     """
     counts_days = np.zeros_like(is_detour)
     for number, wait in enumerate(plan.follow_ups):
-        # A map does not say who chose a delay. After a setback it is the customer, unless the bank moves.
-        is_own_timing = is_detour[number] & ~is_by_bank[wait.touchpoint]
+        # A map does not say who chose a delay. After a setback it is the customer, unless the bank moves
+        # or has turned her away.
+        is_own_timing = is_detour[number] & ~is_by_bank[wait.touchpoint] & (wait.key != "if_rejected")
         counts_days[number] = _is_awaited(journey, plan, wait, substance) & ~is_own_timing
     return counts_days
 

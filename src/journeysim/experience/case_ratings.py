@@ -13,7 +13,7 @@ from journeysim.branch.metrics import BranchTotals, Metric, VisitSum
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.sampling.streams import hash_name
 from journeysim.experience.cases import CaseMemory, FinishedCases, ScoredCases
-from journeysim.experience.impressions import Labels
+from journeysim.experience.contacts import Labels
 from journeysim.experience.outcomes import FeltEndings
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import ExperiencePlan

@@ -19,10 +19,12 @@ from journeysim.cli.texts.phrases import (
     list_all_kinds,
     list_alternatives,
 )
+from journeysim.cli.texts.rework_lines import describe_rework
 from journeysim.cli.texts.step_lines import count_steps
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import compile_experience
-from journeysim.experience.substance import WORK_MIN_PER_DAY
+from journeysim.experience.substance import WORK_MIN_PER_DAY, find_forms
+from journeysim.experience.time_harm import HOURS_PER_DAY
 from journeysim.journey.checks.outcomes import iter_rules_with_setbacks
 from journeysim.journey.expected.routes import compute_fundamental_matrix
 from journeysim.journey.schema.channel_kinds import is_app_channel, is_self_service_channel
@@ -51,10 +53,12 @@ _SEGMENT_PHRASES = {
 def describe_scoring(journey: Journey, rules: ExperienceRules, unused: Collection[str]) -> Iterator[Line]:
     """Yield how waits of days, steps and customers are scored, except by the ``unused`` paths."""
     yield from _describe_days(journey, rules)
+    yield from describe_rework(journey)
     points = journey.touchpoints
     yield from group_alike({name: _describe_channel(point) for name, point in points.items()})
-    forms = _find_long_forms(journey, rules)
-    yield from group_alike({name: _describe_own_work(points[name], rules) for name in forms})
+    forms = find_forms(journey)
+    long_work = _find_long_work(journey, rules, forms)
+    yield from group_alike({name: _describe_own_work(rules, is_form=name in forms) for name in long_work})
     yield from group_alike({name: _list_scoring(journey, name, unused) for name in points})
     by_segment = {
         name: describe_settings(journey, segment, _SEGMENT_PHRASES, [(name, need) for need in journey.needs])
@@ -104,7 +108,9 @@ def _describe_wait(wait: FollowUp, rules: ExperienceRules, *, is_counted: bool, 
     if is_counted and wait.acceptable:
         return _("each day lowers satisfaction a little, and more beyond the acceptable wait")
     if is_counted and is_short:
-        return _("the wait lowers satisfaction only if it runs into another day")
+        return _("each hour lowers satisfaction a little, and {hours} hours count as a day").format(
+            hours=HOURS_PER_DAY
+        )
     if is_counted:
         return _("each day lowers satisfaction a little")
     text = _("the days themselves do not lower satisfaction")
@@ -123,38 +129,38 @@ def _describe_channel(point: Touchpoint) -> Iterator[str]:
         yield _("scored as an app")
 
 
-def _describe_own_work(point: Touchpoint, rules: ExperienceRules) -> Iterator[str]:
+def _describe_own_work(rules: ExperienceRules, *, is_form: bool) -> Iterator[str]:
     """Yield how a long time at a form or machine counts."""
     waiting = rules.waiting
     free = format_mean_duration(waiting.own_work_free)
-    as_queue = waiting.app_as_queue if is_app_channel(point.channel) else 1.0
+    as_queue = waiting.app_as_queue if is_form else 1.0
     if share := waiting.own_work * as_queue:
         text = _("{share} of the time beyond {time} a visit at forms and machines counts as waiting")
         yield text.format(share=format_percent(share, 2), time=free)
     share = waiting.own_work * (1 - as_queue)
     if share and rules.effort.time:
-        text = _("beyond {free} a visit, every {time} in the app feels like a day of waiting")
+        text = _("beyond {free} a visit, every {time} of the customer's own work feels like a day of waiting")
         yield text.format(free=free, time=format_mean_duration(WORK_MIN_PER_DAY / share))
 
 
-def _find_long_forms(journey: Journey, rules: ExperienceRules) -> list[str]:
+def _find_long_work(journey: Journey, rules: ExperienceRules, forms: Collection[str]) -> list[str]:
     """Return the steps at forms and machines, where a customer can expect more than a visit's free time."""
     points = journey.touchpoints
-    forms = set[str]()
+    alone = set(forms)
     long = set[str]()
     for name, point in points.items():
         servers = {journey.staff[group].kind for group in journey.groups_serving(journey.lines_of(point))}
         is_self_service = is_self_service_channel(point.channel)
         if point.lane == "front" and (is_self_service or "machine" in servers):
-            forms.add(name)
-    if not forms:
+            alone.add(name)
+    if not alone:
         return []
     steps = np.array(list(count_steps(journey).values()))
     for kind, counts in zip(list_all_kinds(journey), steps.T, strict=True):
-        minutes = [points[name].estimate_service_min(*kind) if name in forms else 0.0 for name in points]
+        minutes = [points[name].estimate_service_min(*kind) if name in alone else 0.0 for name in points]
         onward = compute_fundamental_matrix(journey, *kind)[: len(points)] * np.tile(minutes, 2)
         for name, count, ahead in zip(points, counts, onward, strict=True):
-            if name in forms and count > 1e-9 and ahead.sum() > rules.waiting.own_work_free:
+            if name in alone and count > 1e-9 and ahead.sum() > rules.waiting.own_work_free:
                 long.update(compress(list(points) * 2, ahead > 1e-9))
     return [name for name in points if name in long]
 

@@ -7,6 +7,7 @@ from itertools import takewhile
 from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
+from journeysim.journey.checks.rework import inherit_rework
 from journeysim.journey.checks.salaries import inherit_salary_basis
 from journeysim.journey.expected.closed_dates import get_closed_dates, mark_closed_dates
 from journeysim.journey.load import require_unedited, validate_leniently, validate_map
@@ -108,4 +109,5 @@ def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable
     typed = build_patches(patches, "patch", remove)
     changes = [respell_patch(patch, Journey, lambda: written.data) for patch in typed]
     patched = load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
+    patched = inherit_rework(patched, journey._rework_basis)
     return inherit_salary_basis(mark_closed_dates(patched, get_closed_dates(journey)), journey)

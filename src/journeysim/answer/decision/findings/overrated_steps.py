@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Callable, Iterator
 from itertools import permutations, product
+from math import isclose
 from statistics import fmean
 
-from journeysim.answer.decision.findings.unfelt_times import Delay, iter_delays
-from journeysim.answer.decision.records import Finding, Key
+from journeysim.answer.decision.records import Finding, Key, Minutes, Share
 from journeysim.answer.estimates.results import OptionResult
-from journeysim.answer.estimates.scorecard import Scorecard
+from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
+from journeysim.journey.checks.raised_limits import RaisedLimit
 from journeysim.journey.schema.channel_kinds import is_self_service_channel
-from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
+from journeysim.scenario.effects.yardsticks import list_raised_limits
 
 _MAX_GREETING_MIN = 3.0
 """Assumption: a step that takes longer on average is no mere greeting."""
@@ -26,24 +26,34 @@ def find_overrated_steps(card: Scorecard) -> Iterator[Finding]:
     """Yield the short staffed steps that options add or remove, and the delays that they split or join."""
     if names := dict.fromkeys(name for option in card.others for name in _list_changed_steps(card, option)):
         yield Finding.of("short_step_is_service", steps=tuple(map(Key, names)))
-    splits = {
-        split.name: routes
-        for option in card.others
-        for whole, split in permutations(card.get_definition_pair(option))
-        for maps in zip(whole.branch_maps, split.branch_maps, strict=False)
-        if (routes := _find_split_delay(*maps))
-    }
-    if splits:
+    for option in card.list_excluded(Exclusion.ACCEPTS_MORE):
+        before, after = card.get_definition_pair(option)
+        yield _advise_on_limit(option.name, list_raised_limits(after, before)[0])
+    # An option that joins the parts of a delay looks too bad if each of them had the whole limit.
+    joined = (
+        each
+        for option in card.ranked_options
+        for each in list_raised_limits(*card.get_definition_pair(option))
+    )
+    if split := next(filter(_repeats_limit, joined), None):
         yield Finding.of(
-            "acceptable_wait_repeated", options=tuple(splits), routes=next(iter(splits.values()))
+            "acceptable_wait_repeated", options=(card.baseline.name,), routes=tuple(split.divide())
         )
 
 
-def _compute_mean_min(journey: Journey, duration: Distribution | float | None) -> float:
-    """Return a duration's mean over the map's segments and needs, or 0 if it is not set."""
-    if not isinstance(duration, Distribution):
-        return duration or 0.0
-    return _average_over_kinds(journey, duration.mean_min)
+def _advise_on_limit(option: str, raised: RaisedLimit) -> Finding:
+    shares, limit = raised.divide(), Minutes(raised.limit)
+    if len(shares) == 1:
+        return Finding.of("keep_limit", option=option, limit=limit, route=raised.parts[0].route)
+    parts = tuple(
+        Finding.of("limit_share", share=Share(share), route=route) for route, share in shares.items()
+    )
+    return Finding.of("divide_limit", option=option, limit=limit, parts=parts)
+
+
+def _repeats_limit(raised: RaisedLimit) -> bool:
+    """Return whether one of several parts has the limit of the whole."""
+    return len(raised.parts) > 1 and any(isclose(part.limit, raised.limit) for part in raised.parts)
 
 
 def _average_over_kinds(journey: Journey, get_minutes: Callable[[str, str], float]) -> float:
@@ -54,9 +64,6 @@ def _average_over_kinds(journey: Journey, get_minutes: Callable[[str, str], floa
     ]
     # A map that reads its customers from a file needs no shares.
     return fmean([get_minutes(*kind) for kind in kinds], shares if any(shares) else None)
-
-
-# Short steps
 
 
 def _list_changed_steps(card: Scorecard, option: OptionResult) -> list[str]:
@@ -90,48 +97,3 @@ def _may_be_greeting(journey: Journey, point: Touchpoint) -> bool:
     if not is_staffed:
         return False
     return round(_average_over_kinds(journey, point.estimate_service_min), 1) <= _MAX_GREETING_MIN
-
-
-# Delays in parts
-
-
-def _find_split_delay(whole: Journey, split: Journey) -> tuple[str, ...]:
-    """Return the routes of the shorter delays that replace one, if any keeps its whole acceptable wait."""
-    delays = list(iter_delays(whole))
-    for delay in (each for each in delays if each.rule.acceptable_wait and each.origin in split.touchpoints):
-        length = _measure_min(whole, delay)
-        acceptable = _compute_mean_min(whole, delay.rule.acceptable_wait)
-        usual = {end for each in delays if each.origin == delay.origin for end in each.ends}
-        usual |= {name for rule in whole.touchpoints[delay.origin].rules for name, _ in rule.targets}
-        for parts in _iter_detours(split, delay, usual):
-            accepted = max(_compute_mean_min(split, each.rule.acceptable_wait) for each in parts)
-            if accepted >= 0.99 * acceptable and all(_measure_min(split, each) < length for each in parts):
-                return tuple(dict.fromkeys(each.route for each in parts))
-    return ()
-
-
-def _iter_detours(journey: Journey, delay: Delay, usual: set[str]) -> Iterator[tuple[Delay, ...]]:
-    """Yield the series of delays that lead from another's start to its end, avoiding the ``usual`` steps."""
-    delays, points = list(iter_delays(journey)), journey.touchpoints
-    pending = deque[tuple[str, tuple[Delay, ...]]]([(delay.origin, ())])
-    seen = set[tuple[str, int]]()
-    while pending:
-        step, parts = pending.popleft()
-        moves = [(end, (*parts, each)) for each in delays if each.origin == step for end in each.ends]
-        moves += [(to, parts) for rule in points[step].rules if rule.after is None for to, _ in rule.targets]
-        for end, passed in moves:
-            is_new = end in points and end not in usual and not points[end].without_customer
-            if end in delay.ends and len(passed) > 1:
-                yield passed
-            elif is_new and (state := (end, min(len(passed), 2))) not in seen:
-                seen.add(state)
-                pending.append((end, passed))
-
-
-def _measure_min(journey: Journey, delay: Delay) -> float:
-    """Return the sum of the mean times that make up a delay, without any backlog."""
-    files = [journey.touchpoints[name] for name in delay.files]
-    rules = [delay.rule, *(rule for file in files for rule in file.rules)]
-    delays_min = [_compute_mean_min(journey, rule.after) for rule in rules]
-    work_min = [_average_over_kinds(journey, file.estimate_service_min) for file in files]
-    return sum(delays_min + work_min)

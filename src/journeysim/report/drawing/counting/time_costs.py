@@ -12,10 +12,9 @@ from journeysim.branch.model.funnel import format_delay_name
 from journeysim.branch.model.plan import compile_map
 from journeysim.experience.parameters import ExperienceRules
 from journeysim.experience.perception import compile_experience
-from journeysim.experience.substance import WORK_MIN_PER_DAY
-from journeysim.experience.time_harm import measure_time_costs
+from journeysim.experience.substance import WORK_MIN_PER_DAY, find_forms
+from journeysim.experience.time_harm import HOURS_PER_DAY, measure_time_costs
 from journeysim.journey.expected.routes import find_all_targets, find_steps_within
-from journeysim.journey.schema.channel_kinds import is_app_channel
 from journeysim.journey.schema.model import Journey
 from journeysim.report.drawing.counting.falls import IS_VISIT
 
@@ -54,9 +53,12 @@ def _measure_time(rows: pl.DataFrame, journey: Journey, rules: ExperienceRules) 
         (pl.col("need") == need) & place.is_in(sorted(places))
         for need, places in _find_counted_legs(journey, rules).items()
     )
-    days = (pl.col("ended").dt.date() - pl.col("joined").dt.date()).dt.total_days()
-    apps = [name for name, point in journey.touchpoints.items() if is_app_channel(point.channel)]
-    minutes = (pl.col("ended") - pl.col("started")).dt.total_seconds() / 60 * (IS_VISIT & place.is_in(apps))
+    dates = (pl.col("ended").dt.date() - pl.col("joined").dt.date()).dt.total_days()
+    hours = (pl.col("ended") - pl.col("joined")).dt.total_seconds() / 3600
+    is_one_day = dates.sum().over(*_CASE, "contact") == 0
+    days = pl.when(is_one_day).then((hours / HOURS_PER_DAY).clip(0, 1)).otherwise(dates)
+    forms = sorted(find_forms(journey))
+    minutes = (pl.col("ended") - pl.col("started")).dt.total_seconds() / 60 * (IS_VISIT & place.is_in(forms))
     counted_share = (1 - waiting.own_work_free / minutes.sum().over(*_CASE, "contact")).fill_nan(0).clip(0)
     days_per_min = waiting.own_work * (1 - waiting.app_as_queue) / WORK_MIN_PER_DAY
     parts = rows.select(

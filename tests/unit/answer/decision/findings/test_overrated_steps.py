@@ -86,37 +86,31 @@ def sms(first, second, days=(4, 6)):
     return points(apply__next=wait("sms", days[0], first), sms={"next": wait("sign", days[1], second)})
 
 
-def file(days, to):
-    return {"lane": "back", "without_customer": True, "service_time": fixed(days, "days"), "next": to}
-
-
-def hand_over(to):
-    return [{"to": to, "acceptable_wait": fixed(8, "days")}]
-
-
-FILES = points(apply__next=hand_over("check"), check=file(4, "approve"), approve=file(6, "sign"))
 JOINED = {"set": points(apply__next=wait("sign", 10, 8)), "remove": ["touchpoints.sms"]}
+ROUTES = ("touchpoints.apply.next", "touchpoints.sms.next")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("today", "option", "split"),
-    [
-        ({}, sms(8, 8), "Changed"),
-        ({}, sms(8, None), "Changed"),
-        (FILES, points(check__next="sms", sms={"next": hand_over("approve")}), "Changed"),
-        (sms(8, 8), JOINED, "Today"),
-        ({}, sms(3.2, 4.8), None),
-        (sms(3.2, 4.8), JOINED, None),
-        ({}, sms(8, 2, days=(10, 2)), None),  # a further delay
-        ({}, points(apply__next=wait("sign", 5, 8)), None),
-        (sms(8, 8), sms(8, 8, days=(2, 3)), None),
-        (points(apply__next=wait("sign", 10)), sms(None, None), None),
-    ],
-)
-def test_a_delay_whose_part_keeps_the_whole_acceptable_wait_is_noted(today, option, split):
-    routes = ("touchpoints.apply.next", "touchpoints.sms.next")
-    assert find(run(today, option), SPLIT) == (split and {"options": (split,), "routes": routes})
+def test_a_split_that_accepts_more_is_ranked_once_its_limit_is_divided_as_advised():
+    found = run({}, sms(8, 8))
+    assert decide(found).options["Changed"].exclusion == "accepts_more"
+    advice = find(found, "divide_limit")
+    shares = {part.facts["route"]: part.facts["share"] for part in advice["parts"]}
+    assert shares == dict(zip(ROUTES, (0.4, 0.6), strict=True))
+    days = (share * advice["limit"] / (24 * 60) for share in shares.values())
+    assert decide(run({}, sms(*days))).options["Changed"].exclusion is None
+
+
+@pytest.mark.slow
+def test_an_option_that_drops_a_limit_is_told_to_keep_it():
+    advice = find(run({}, points(apply__next=wait("sign", 9))), "keep_limit")
+    assert advice == {"option": "Changed", "limit": 8 * 24 * 60, "route": ROUTES[0]}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("today", "is_said"), [(sms(8, 8), True), (sms(3.2, 4.8), False)])
+def test_joining_parts_that_each_have_the_whole_acceptable_wait_is_noted(today, is_said):
+    assert find(run(today, JOINED), SPLIT) == ({"options": ("Today",), "routes": ROUTES} if is_said else None)
 
 
 @pytest.mark.slow
