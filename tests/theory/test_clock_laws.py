@@ -67,8 +67,8 @@ def test_a_message_between_two_pieces_of_work_changes_nothing(message):
 
 
 def test_a_message_becomes_a_stage_gradually():
-    figures = [cases(two_waits((7, 6), app(minutes), (7, 6))) for minutes in (5, 6, 15, 25)]
-    assert_same(*figures[:2], within=1)
+    figures = [cases(two_waits((7, 6), app(minutes), (7, 6))) for minutes in (5, 5.2, 15, 25)]
+    assert_same(*figures[:2], within=0.5)
     assert_falling(*figures[1:], by=0.5)
 
 

@@ -189,7 +189,7 @@ class _CustomerView:
         for row, name in zip(moves, names, strict=True):
             for route in self._list_kept_routes(name):
                 row[-1 if route.target == LEAVE else names.index(route.target)] += route.share
-            row /= row.sum() or 1.0
+            row[:] /= row.sum() or 1.0
         number = names.index(step)
         return bool(count_passages(moves[:, :-1])[number, number] >= _SERIES_ROUNDS)
 
