@@ -118,7 +118,7 @@ AS_QUEUE = {"set": UNFELT["set"] | {"behaviour.waiting.app_as_queue": 1}}
             None,
             "form: beyond 5 min a visit, every 10 min of the customer's own work feels like a day",
         ),
-        ("Web", None, "form: scored as an app form: beyond 5 min a visit, every 10 min in the app"),
+        ("Web", None, "form: scored as an app form: beyond 5 min a visit, every 10 min of the"),
         (
             "app",
             AS_QUEUE,
