@@ -220,7 +220,9 @@ def build_ledger(lost, won, business=1.0):
     closing = 1000 + np.cumsum(won - lost, axis=0)
     cases = business * (closing + lost - won) / closing
     margin, people = np.full((36, 1), 300.0), np.array([3000])
-    return CustomerLedger(margin, closing, lost, won, cases, 0 * won, np.ones_like(won), people, closing)
+    return CustomerLedger(
+        margin, closing, lost, won, cases, 0 * won, np.ones_like(won), people, closing, 0 * won
+    )
 
 
 @pytest.mark.parametrize("monthly_cases", [0.25, 1, 2])

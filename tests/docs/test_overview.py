@@ -79,7 +79,9 @@ def compute_worth(stays, margin_per_year):
     """Return the discounted earnings from a customer who is still there each month with these chances."""
     stays, one = stays[:, None], np.ones((NPV_MONTHS, 1))
     lost = -np.diff(stays, axis=0, prepend=1)
-    ledger = CustomerLedger(margin_per_year * one, stays, lost, 0 * one, one, 0 * one, one, np.ones(1), stays)
+    ledger = CustomerLedger(
+        margin_per_year * one, stays, lost, 0 * one, one, 0 * one, one, np.ones(1), stays, 0 * one
+    )
     return ledger.compute_cash_flow(BEHAVIOUR.money) @ compute_discount_factors(BEHAVIOUR.money)
 
 

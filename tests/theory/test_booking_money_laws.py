@@ -1,9 +1,11 @@
-"""Bookings do not grow with the customers, and the missing ones are not unserved business."""
+"""Bookings grow with the customers, up to the slots on offer."""
 
 from __future__ import annotations
 
 import pytest
 from tests.support.market.money_laws import DESK, HALF_YEAR, make_bank, run_bank
+
+from journeysim.answer.decision.decide import decide
 
 SLOTS = {"per_day": 60, "taken": 0.5}
 BOOKED = {
@@ -42,6 +44,48 @@ def test_failures_forfeit_as_much_as_among_walk_ins(journey):
         for each in (journey, journey | {"arrivals": "3.95 per hour"})
     )
     assert 0 > booked == pytest.approx(walking_in, rel=0.15)
+
+
+@pytest.mark.slow
+@pytest.mark.rough_npv
+@pytest.mark.parametrize(("taken", "least", "most"), [(0.5, 1.35, 1.55), (0.8, 1.18, 1.28), (1, 1, 1.05)])
+def test_half_as_many_customers_again_book_more_while_there_are_slots(taken, least, most):
+    arrivals = {"per_hour": 0, "appointments": SLOTS | {"taken": taken}}
+    result = run_bank({"More": GROWTH}, BOOKED | {"arrivals": arrivals}, MARKET)
+    assert least <= result["More"]["visits_per_day"] / result["Today"]["visits_per_day"] <= most
+
+
+@pytest.mark.slow
+def test_walk_ins_who_book_instead_are_not_said_to_lose_their_branch():
+    fewer = {"arrivals.volume_factor": 0.75}
+    options = {"Fewer": fewer, "Booked": fewer | {"arrivals.appointments": {"per_day": 8}}}
+    decision = decide(run_bank(options, market=MARKET))
+    kinds = {name: [each.kind for each in decision.options[name].side_effects] for name in options}
+    assert "fewer_arrivals_in_market" in kinds["Fewer"]
+    assert "fewer_arrivals_in_market" not in kinds["Booked"]
+
+
+@pytest.mark.slow
+def test_an_outcome_is_worth_as_much_over_a_lifetime_as_the_same_margin():
+    sales = {
+        "margin_per_year": 0,
+        "segments": {"buyers": {"share": 0.5}, "others": {"share": 0.5}},
+        "staff": {"tellers": 4},
+        "outcomes": {"sold": {"kind": "success", "value": 50}, "helped": {"kind": "success"}},
+    }
+    routes = [
+        {"to": "leave", "outcome": "sold", "when": {"segment": "buyers"}},
+        {"to": "leave", "outcome": "helped"},
+    ]
+    sales["touchpoints"] = {"desk": DESK | {"next": routes}}
+    money = {"set": {"money.retention_share": 0}}
+    by_outcome, by_margin = (
+        run_bank({}, sales | {"margin_per_year": margin}, behaviour=money)["Today"].by("segment")
+        for margin in (0, 50 * 32 * 261 / 1000)
+    )
+    value = "customer_lifetime_value"
+    assert by_outcome["others"][value].mean == 0
+    assert by_outcome["buyers"][value].mean == pytest.approx(by_margin["others"][value].mean, rel=0.1)
 
 
 def test_visits_per_customer_include_the_appointments_that_are_kept():

@@ -57,19 +57,14 @@ def make_bank(changes: dict[str, Any], **maps: dict[str, Any]) -> Scenario:
         ({"branches.B.hours.2027-02-01..2031-12-31": "closed"}, {}, "C", 400 + 640 * 8 / 16),
         ({}, {"B": {"arrivals.volume_factor": 0}}, "C", 400 + 320),
         ({}, {"A": {"arrivals.appointments": {"per_day": 900, "need": "cash"}}}, "B", 400 + 320),
+        ({}, {"B": {"segments.regular.share": 1, "segments.vip.share": 0}}, "B", 400 + 320),
     ],
-    ids=["busier", "closes later", "never opened", "appointments"],
+    ids=["busier", "closes later", "never opened", "appointments", "lacks a segment"],
 )
 @pytest.mark.rough_npv
 def test_four_in_five_walk_ins_reach_an_open_branch(changes, maps, branch, visits):
     found = run_months(make_bank(CLOSE_A | changes, **maps))
     assert found.options[1].by("branch")[branch]["visits_per_day"].mean == pytest.approx(visits, rel=0.04)
-
-
-def test_segment_that_cannot_move_gets_a_warning():
-    no_vips = {"segments.regular.share": 1, "segments.vip.share": 0}
-    assert "vip has a share of 0 at branch B" in str(make_bank(CLOSE_A, B=no_vips).warnings)
-    assert "has a share of 0" not in str(make_bank(CLOSE_A, C=no_vips).warnings)
 
 
 @pytest.mark.parametrize(

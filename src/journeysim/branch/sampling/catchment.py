@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field, replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from itertools import pairwise
 from typing import Any
 
@@ -30,6 +30,9 @@ from journeysim.compiled import StructArray
 from journeysim.journey.schema.demand import RecordedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import DAYS_PER_WEEK, BoolArray, FloatArray, IntArray
+
+_MAX_QUEUE_GROWTH = 2
+"""The factor up to which the queue at opening time grows with the customers."""
 
 
 class DrawCache:
@@ -55,7 +58,9 @@ class PotentialVisits:
 
     arrivals: ArrivalArrays  # the visits, unsorted
     sort_order: IntArray  # shape (visits,), indices that sort the visits by day and time
-    scheduled_count: int  # number of leading rows that are scheduled visits with no person assigned yet
+    # For each leading row, which is a scheduled visit with no person yet, the number of customers at which it
+    # takes place, relative to the initial number.
+    least_customers: FloatArray
 
 
 @dataclass(frozen=True)
@@ -72,6 +77,7 @@ class Catchment:
     customers_first: IntArray = field(default_factory=lambda: np.zeros(0, np.int64))
     # shape (segments,), share of the members who were customers on the recorded days
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
+    strangers: tuple[int, ...] = ()  # the segments that the branch which they now visit does not have
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
         """Return a copy that marks which local residents were customers when arrivals were logged.
@@ -95,7 +101,9 @@ class Catchment:
         def draw() -> CandidateArrivals:
             if plan.recorded is not None:
                 return self._replay_candidates(plan, days, streams, plan.recorded)
-            points = generate_candidates(plan, days, streams, self.branch_name, self.members_per_customer)
+            points = generate_candidates(
+                plan, days, streams, self.branch_name, self.members_per_customer, self.strangers
+            )
             u = streams.uniforms("arrivals/person", points.draw_id)
             person = compiled.sample_members(u, points.segment, self.members, self.segment_offsets)
             return replace(points, person=person)
@@ -133,20 +141,38 @@ class Catchment:
         """
 
         def draw() -> PotentialVisits:
-            scheduled = draw_scheduled_arrivals(plan, days, streams, self.branch_name)
+            scheduled, least_customers = self._draw_scheduled_visits(plan, days, streams)
             points = self.draw_candidates(plan, days, streams, cache).to_arrivals(plan, streams)
             all_arrivals = ArrivalArrays.together([*scheduled, points])
-            return PotentialVisits(
-                all_arrivals, argsort_arrivals(all_arrivals), sum(part.tick.size for part in scheduled)
-            )
+            return PotentialVisits(all_arrivals, argsort_arrivals(all_arrivals), least_customers)
 
         potential: PotentialVisits = cache.get_or_compute(
             ("all", *self._make_cache_key(days), plan.arrivals_key), draw
         )
         return potential
 
+    def _draw_scheduled_visits(
+        self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams
+    ) -> tuple[list[ArrivalArrays], FloatArray]:
+        """Draw the visits of all slots and of longer opening queues, with their ``least_customers``."""
+        rule, lines = plan.appointments, plan.starting_lines
+        if rule is None and not lines:
+            return [], np.zeros(0)
+        longer = tuple(replace(line, count=_MAX_QUEUE_GROWTH * line.count) for line in lines)
+        full = replace(
+            plan, appointments=rule and rule.model_copy(update={"taken": 1.0}), starting_lines=longer
+        )
+        parts = draw_scheduled_arrivals(full, days, streams, self.branch_name)
+        least = [streams.uniforms("arrivals/booking", part.draw_id) for part in parts]
+        if rule is not None and len(parts) > len(lines):
+            least[0] = least[0] / rule.taken if rule.taken else least[0] + np.inf
+        for number, line in enumerate(lines, len(parts) - len(lines)):
+            least[number] += parts[number].draw_id.low // line.count
+        return parts, np.concatenate([np.zeros(0), *least])
+
     def _make_cache_key(self, days: Sequence[OpenDay]) -> tuple[Hashable, ...]:
-        return self.branch_name, tuple(self.members_per_customer.tolist()), tuple(day.number for day in days)
+        rates = tuple(self.members_per_customer.tolist()), self.strangers
+        return self.branch_name, rates, tuple(day.number for day in days)
 
 
 def assign_log_day(
@@ -189,10 +215,12 @@ class BranchCustomers:
         The visits are ordered by day and time.
         """
         all_arrivals, person = potential.arrivals, potential.arrivals.person.copy()
-        scheduled = slice(potential.scheduled_count)
-        person[scheduled] = self._draw_bookers(
-            all_arrivals.segment[scheduled], all_arrivals.draw_id[scheduled], streams
-        )
+        if (least := potential.least_customers).size:
+            customers = self._customer_share * self.catchment.members_per_customer
+            taken = np.flatnonzero(least < customers[all_arrivals.segment[: least.size]])
+            person[taken] = self._draw_bookers(
+                all_arrivals.segment[taken], all_arrivals.draw_id[taken], streams
+            )
         selected = compiled.find_customers(potential.sort_order, person, self.is_customer)
         return replace(all_arrivals, person=person)[selected]
 
@@ -201,7 +229,7 @@ class BranchCustomers:
 
         The result has shape (2, segments). Its rows have the same mean, unless the candidates replay a log.
         """
-        share = self._compute_customer_share()
+        share = self._customer_share
         counts = np.zeros((2, len(share)))
         for candidates in batches:
             comes = self.has_customer(candidates.person)
@@ -212,16 +240,9 @@ class BranchCustomers:
         counts[1] *= share
         return counts
 
-    def compute_booking_shortfall(self) -> FloatArray:
-        """Return the bookings that are missing for each one that is made, shape (segments,).
-
-        They are missing because the list of slots does not grow with the customers; see `_draw_bookers`.
-        """
-        per_initial_customer = self._compute_customer_share() * self.catchment.members_per_customer
-        return np.maximum(per_initial_customer - 1, 0.0)
-
-    def _compute_customer_share(self) -> FloatArray:
-        """Return the share of the people nearby who are customers, shape (segments,)."""
+    @cached_property
+    def _customer_share(self) -> FloatArray:
+        """The share of the people nearby who are customers, shape (segments,)."""
         offsets = self.catchment.segment_offsets.tolist()
         is_customer = self.is_customer.take(self.catchment.members)
         return np.array([np.count_nonzero(is_customer[a:b]) / max(b - a, 1) for a, b in pairwise(offsets)])
@@ -232,15 +253,14 @@ class BranchCustomers:
         return comes
 
     def _draw_bookers(self, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-        """Draw a random customer for each appointment slot, or `ANONYMOUS` if the slot stays empty.
+        """Draw a random customer for each booking, or `ANONYMOUS` if none is found.
 
-        The list of slots is fixed at the start. With fewer customers some slots stay empty, and with more the
-        list does not grow. Each slot is offered to random people in turn and goes to the first customer, so
-        other bookings are unaffected when one customer leaves.
+        Each slot is offered to random people in turn and goes to the first customer, so other bookings are
+        unaffected when one customer leaves.
         """
         return compiled.find_bookers(
             (segment, draw_id.low, draw_id.high, draw_id.day),
-            (self.catchment.members, self.catchment.segment_offsets, self.catchment.members_per_customer),
+            (self.catchment.members, self.catchment.segment_offsets),
             self.is_customer,
             streams.replication,
             _make_booking_keys(streams.seed),
@@ -249,9 +269,6 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Return the generator keys for randomly assigning appointment slots to customers.
-
-    Their streams decide whether a slot is booked and who is offered it.
-    """
+    """Return the generator keys for randomly assigning appointment slots to customers."""
     stream_names = [f"arrivals/person\0{nth}" for nth in range(1, _MAX_BOOKING_ATTEMPTS + 1)]
-    return RandomStreams(seed, 0).keys(["arrivals/booking", *stream_names])
+    return RandomStreams(seed, 0).keys(stream_names)

@@ -171,27 +171,15 @@ EXPORT void sample_members(
     for (int64_t i = 0; i < size; i++) person[i] = sample_member(members, begin, segment[i], u[i]);
 }
 
-/* Returns the share of a segment's bookings that are taken: current customers per initial customer. */
-static double compute_booked_share(
-    const int64_t *members, int64_t first, int64_t end, const uint8_t *is_customer, double members_per_customer) {
-    int64_t customers = 0;
-    for (int64_t i = first; i < end; i++) customers += is_customer[members[i]];
-    return end > first ? (double)customers * members_per_customer / (double)(end - first) : 0.0;
-}
-
-/* Assigns each booking to the first customer among randomly drawn people, or to NONE. `booked_share` is scratch
- * space for one number per segment. keys[0] decides whether a booking is taken, and the others select the people. */
+/* Assigns each booking to the first customer among randomly drawn people, or to NONE. */
 EXPORT void find_bookers(
     int64_t *person, const int64_t *segment, const uint32_t *low, const uint32_t *high, const uint32_t *day,
-    const int64_t *members, const int64_t *begin, const double *members_per_customer, const uint8_t *is_customer,
-    double *booked_share, int64_t segments, int64_t replication, const Key *keys, int64_t attempts, int64_t size) {
-    for (int64_t i = 0; i < segments; i++)
-        booked_share[i] = compute_booked_share(members, begin[i], begin[i + 1], is_customer, members_per_customer[i]);
+    const int64_t *members, const int64_t *begin, const uint8_t *is_customer, int64_t replication, const Key *keys,
+    int64_t attempts, int64_t size) {
     for (int64_t i = 0; i < size; i++) {
         DrawId draw_id = {low[i], high[i], day[i], (uint32_t)replication};
         person[i] = NONE;
-        if (uniform(keys[0], draw_id) >= booked_share[segment[i]]) continue;
-        for (int64_t attempt = 1; attempt <= attempts && person[i] == NONE; attempt++) {
+        for (int64_t attempt = 0; attempt < attempts && person[i] == NONE; attempt++) {
             int64_t candidate = sample_member(members, begin, segment[i], uniform(keys[attempt], draw_id));
             if (candidate != NONE && is_customer[candidate]) person[i] = candidate;
         }

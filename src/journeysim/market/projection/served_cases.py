@@ -8,7 +8,6 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.compiled import month_passes
-from journeysim.market.case_mix import SERVED
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.option_state import OptionState
@@ -41,10 +40,9 @@ def measure_segment_cases(option: OptionState, contacts: Visits) -> tuple[FloatA
     walk_ins = sum((each for branch in branches for each in branch.walk_ins), np.zeros((2, segments)))
     weight = _weigh_first_visits(served + unserved, walk_ins)
     undone = sum(each.undone for each in branches)
-    unbooked = sum(each.unbooked for each in branches)
     mix = np.zeros((2, 2, segments)) + sum(branch.case_mix for branch in branches)
-    rates = _compute_rates(_count_customers(state, state.segment, segments), mix, weight, unbooked)
-    return (served - undone) * weight + unbooked, rates
+    rates = _compute_rates(_count_customers(state, state.segment, segments), mix, weight)
+    return (served - undone) * weight, rates
 
 
 class BranchCases(NamedTuple):
@@ -54,7 +52,6 @@ class BranchCases(NamedTuple):
     first_visits: list[IntArray]  # at each branch, by the visitors' group
     # The `SimulatedBranch` fields of each branch.
     case_mix: list[FloatArray | float]
-    unbooked: list[FloatArray | float]
     walk_ins: list[list[FloatArray]]
 
     @classmethod
@@ -68,7 +65,6 @@ class BranchCases(NamedTuple):
                 for each in branches
             ],
             [each.case_mix for each in branches],
-            [each.unbooked for each in branches],
             [each.walk_ins for each in branches],
         )
 
@@ -80,16 +76,14 @@ class BranchCases(NamedTuple):
         first_visits = np.reshape(self.first_visits, (len(self.first_visits), len(self.first_visits), -1))
         shape = first_visits.shape[1:]
         mix = np.zeros((2, 2, *shape))
-        unbooked = np.zeros(shape)
         walk_ins = np.zeros((2, *shape))
         for branch, visits in enumerate(first_visits):
             share = divide_or_zero(visits, visits.sum(axis=0))
             share[branch] += ~visits.any(axis=0)
             mix += (np.zeros((2, 2, 1)) + self.case_mix[branch])[:, :, None] * share
-            unbooked += self.unbooked[branch] * share
             walk_ins[:, branch] = sum(self.walk_ins[branch])
         weight = _weigh_first_visits(first_visits.sum(axis=0).ravel(), walk_ins.reshape(2, -1))
-        return _compute_rates(self.customers, mix.reshape(2, 2, -1), weight, unbooked.ravel())
+        return _compute_rates(self.customers, mix.reshape(2, 2, -1), weight)
 
 
 def _count_customers(state: State, group: IntArray, size: int) -> FloatArray:
@@ -112,14 +106,7 @@ def _weigh_first_visits(first_visits: IntArray | FloatArray, walk_ins: FloatArra
     return 1 - share
 
 
-def _compute_rates(
-    counts: FloatArray, mix: FloatArray, weight: FloatArray, unbooked: FloatArray | float
-) -> CaseRates:
-    """Return the cases per customer, given the ``counts`` of `_count_customers` and their simulated ``mix``.
-
-    Bookings do not grow with the customers, which is a limit of the model and no lost business, so the
-    missing ones count.
-    """
+def _compute_rates(counts: FloatArray, mix: FloatArray, weight: FloatArray) -> CaseRates:
+    """Return the cases per customer, given the ``counts`` of `_count_customers` and their ``mix``."""
     customers, away = counts
-    weight = weight + divide_or_zero(unbooked, mix[SERVED].sum(axis=0))
     return CaseRates(divide_or_zero(mix * weight, customers), divide_or_zero(customers - away, customers))

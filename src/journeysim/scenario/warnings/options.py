@@ -219,7 +219,7 @@ def _check_late_dates(
 
 
 def _check_closures(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
-    """Warn if ``nearest`` leads to no open branch, or to one that never sees a segment of the closed one."""
+    """Warn if ``nearest`` leads to no open branch."""
     closures = list_closures(option, baseline)
     nearest = {each.branch.name: each.branch.nearest for each in closures}
     for before, other in closures:
@@ -231,15 +231,6 @@ def _check_closures(scenario: Document, option: Option, baseline: Option) -> Ite
             )
             hint = "to choose another, name an open branch under nearest"
             yield make_problem(scenario, ("options", option.name), problem, hint=hint, key=True)
-        for name, segment in before.journey.segments.items():
-            if segment.share and not other.journey.segments.get(name, segment).share:
-                problem = lazy_format(
-                    "segment {} has a share of 0 at branch {}, so its visits cannot move there and are lost",
-                    name,
-                    other.name,
-                )
-                hint = "give the segment a small share in that branch's map"
-                yield make_problem(scenario, ("options", option.name), problem, hint=hint, key=True)
 
 
 def _is_in_ring(name: str, nearest: Mapping[str, str | None]) -> bool:

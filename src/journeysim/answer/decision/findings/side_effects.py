@@ -70,10 +70,12 @@ def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Find
     """Yield the fall in arrivals, which in a market means that customers lose their branch."""
     expected = card.get_expected_visits(option)
     if card.has_market:
-        usual = float(expected.usual.sum())
-        share = 1 - float(expected.walk_ins.sum()) / usual if usual else 0.0
+        usual, walk_ins = float(expected.usual.sum()), float(expected.walk_ins.sum())
+        newly_booked = max(float((expected.booked_now - expected.booked).sum()), 0.0)
+        share = (usual - walk_ins - newly_booked) / float(usual + expected.booked.sum()) if usual else 0.0
         if share >= MIN_SHARE_CHANGE:
-            yield Finding.of("fewer_arrivals_in_market", share=Share(share), factor=float(f"{1 - share:.2g}"))
+            factor = float(f"{walk_ins / usual:.2g}")
+            yield Finding.of("fewer_arrivals_in_market", share=Share(share), factor=factor)
     # Equal arrivals that are spread differently over the day can differ by chance.
     elif not card.turns_customers_away(option) and not math.isclose(expected.ratio_by_arrivals, 1):
         fewer = card.count_customers(card.baseline) - card.count_customers(option)
