@@ -80,7 +80,7 @@ def test_an_outcome_is_worth_as_much_over_a_lifetime_as_the_same_margin():
     sales["touchpoints"] = {"desk": DESK | {"next": routes}}
     money = {"set": {"money.retention_share": 0}}
     by_outcome, by_margin = (
-        run_bank({}, sales | {"margin_per_year": margin}, behaviour=money)["Today"].by("segment")
+        run_bank({}, sales | {"margin_per_year": margin}, behaviour=money).options[0].by("segment")
         for margin in (0, 50 * 32 * 261 / 1000)
     )
     value = "customer_lifetime_value"

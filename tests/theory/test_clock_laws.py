@@ -14,6 +14,7 @@ from tests.support.branch.waiting_maps import (
     file,
     fixed,
     one_wait,
+    replace_steps,
     sent_back,
     signing,
     simulate,
@@ -21,7 +22,10 @@ from tests.support.branch.waiting_maps import (
     two_waits,
     visits,
     write_map,
+    write_scenario,
 )
+
+import journeysim
 
 pytestmark = pytest.mark.slow
 each = pytest.mark.parametrize
@@ -223,9 +227,31 @@ def test_a_checklist_that_cuts_rework_gains():
     assert after > before + 3
 
 
-def test_an_option_in_which_some_skip_a_signature_does_not_lose():
-    before, after = compare(signing(), signing(0.01))
+@each("share", [0.01, 0.5, 1])
+def test_an_option_in_which_some_skip_a_signature_does_not_lose(share):
+    before, after = compare(signing(), signing(share))
     assert after > before - 0.5
+
+
+@each("limit", [None, 7])
+def test_skipping_a_signature_does_not_lose_beside_rework(limit):
+    def add_rework(steps):
+        check = steps["check"] | {"failure_rate": 0.3, "if_failed": "resend"}
+        return steps | {"check": check, "resend": app(next=to("check", limit=limit))}
+
+    before, after = compare(add_rework(signing()), add_rework(signing(1)))
+    assert after > before - 0.5
+
+
+def test_a_skipped_limit_is_kept_once_and_by_both_engines():
+    summed = signing(1) | {"ask": desk(next=to("check", limit=14))}
+    assert_same(compare(signing(), signing(1))[1], compare(signing(), summed)[1], within=0.1)
+    scenario = write_scenario(write_map(signing()), replace_steps(signing(), signing(0.5)), days=2)
+    runs = (
+        journeysim.run(scenario, replications=1, jobs=1, progress=None, engine=name)
+        for name in ("compiled", "simpy")
+    )
+    assert len({run["Changed"]["good_cases_fraction"] for run in runs}) == 1
 
 
 def test_only_the_second_signature_is_rework():

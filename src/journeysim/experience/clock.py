@@ -40,11 +40,12 @@ class Clock(ColumnArrays):
     # one that never is.
     place: FloatArray
     is_reworked: BoolArray  # whether the elapsed days include rework
+    last_ratio: FloatArray  # the wait before a contact as a multiple of its own limit, or 0
 
     @classmethod
-    def start(cls, limit: FloatArray, place: FloatArray) -> Clock:
+    def start(cls, limit: FloatArray, place: FloatArray, last_ratio: FloatArray) -> Clock:
         """Return the clocks of waits that begin."""
-        return cls(np.zeros(limit.size), limit, place, np.zeros(limit.size, dtype=np.bool_))
+        return cls(np.zeros(limit.size), limit, place, np.zeros(limit.size, dtype=np.bool_), last_ratio)
 
     @property
     def is_idle(self) -> bool:
@@ -71,12 +72,18 @@ class Clock(ColumnArrays):
         for number in range(1, length.max()):
             cases = np.flatnonzero(length > number)
             cases = cases[~is_enquiry[first[cases] + number]]
-            rows, before = first[cases] + number, clocks[cases]
+            rows = first[cases] + number
             time = TimeAway(away.dates[rows], away.days[rows])
+            before = clocks[cases]._extend_limit(time, self.last_ratio[rows])
             readings.ratio[rows] = before.read(time)
             readings.is_rework[rows] = is_rework = self.place[rows] >= before.place
             clocks[cases] = before._add_contact(self[rows], time, 1 - ends_delay[rows], is_rework)
         return clocks, readings
+
+    def _extend_limit(self, away: TimeAway, ratio: FloatArray) -> Clock:
+        """Return the clocks with any longer limit that a wait's file has gained by skipping a contact."""
+        judged_by = np.minimum(away.dates, away.days) / np.where(ratio > 0, ratio, np.inf)
+        return replace(self, limit=np.maximum(self.limit, judged_by))
 
     def _add_time(self, away: TimeAway) -> FloatArray:
         """Return the elapsed days after some more. Like a delay, a limit of days is judged by dates."""
@@ -96,4 +103,5 @@ class Clock(ColumnArrays):
             limit=np.where(is_rework, np.fmax(self.limit, contact.limit), summed),
             place=np.fmin(self.place, contact.place),
             is_reworked=(is_rework | self.is_reworked) & (carried > 0),
+            last_ratio=contact.last_ratio,
         )

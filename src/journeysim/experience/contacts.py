@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch.cases.delays import draw_acceptable_days
+from journeysim.branch.cases.delays import DELAY_RATIO_SCALE, draw_acceptable_days
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.need_met import MET, UNCHANGED, flag_outcomes, judge_wait
 from journeysim.experience.burdens import Burdens
@@ -121,7 +121,7 @@ def describe_contacts(
         waits_since=np.where(is_enquiry, np.nan, day),
         left_tick=batch.steps.ended[last_step],
         acceptable_days=acceptable_days,
-        clock=_start_clocks(experience, np.where(is_over, NONE, rule), acceptable_days),
+        clock=_start_clocks(experience, np.where(is_over, NONE, rule), acceptable_days, arrivals.delay_ratio),
         counts_days=counts_days,
         due_day=np.where(days_away > 0, day + days_away, np.nan),
         end_day=np.where((is_over | batch.withdrawn) & ~is_enquiry, day + batch.withdrawal_days, np.nan),
@@ -143,12 +143,14 @@ def _measure_stages(
     return np.where(may_be_message, compute_stage_shares(np.asarray(minutes, dtype=np.float64)), 1.0)
 
 
-def _start_clocks(experience: ExperiencePlan, rule: IntArray, acceptable_days: FloatArray) -> Clock:
+def _start_clocks(
+    experience: ExperiencePlan, rule: IntArray, acceptable_days: FloatArray, delay_ratio: IntArray
+) -> Clock:
     """Return the clocks of the waits under some follow-ups, which are idle in a map without rework."""
     if experience.wait_places.size:
-        return Clock.start(acceptable_days, experience.wait_places[rule])
+        return Clock.start(acceptable_days, experience.wait_places[rule], delay_ratio / DELAY_RATIO_SCALE)
     unset = np.full(rule.size, np.nan)
-    return Clock.start(unset, unset)
+    return Clock.start(unset, unset, unset)
 
 
 def _list_contact_burdens(
@@ -294,7 +296,7 @@ def describe_endings(
         waits_since=unset,
         left_tick=felt.tick,
         acceptable_days=unset,
-        clock=Clock.start(unset, unset),
+        clock=Clock.start(unset, unset, felt.delay_ratio),
         counts_days=never,
         due_day=unset,
         end_day=day.astype(np.float64),

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from journeysim.cli.texts.map_lines import describe_rushes, describe_volume
 from journeysim.cli.texts.need_lines import describe_need_roles
 from journeysim.cli.texts.phrases import Line, group_alike, join_clauses, list_briefly
+from journeysim.cli.texts.rework_lines import describe_rework
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_lazy, translate_name
 from journeysim.market.settings import MarketBranch
@@ -40,7 +41,8 @@ def describe_options(scenario: Scenario) -> Iterator[Line]:
 
 def _list_features(journey: Journey) -> list[str]:
     """Return what follows from a map without being written in it."""
-    return [*describe_rushes(journey), *describe_need_roles(journey)]
+    rework = (line.text for line in describe_rework(journey))
+    return [*describe_rushes(journey), *describe_need_roles(journey), *rework]
 
 
 def _list_changes(scenario: Scenario, option: Option) -> list[str]:

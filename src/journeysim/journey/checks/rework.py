@@ -1,14 +1,14 @@
 """Which routes of a map are rework, for which a customer has no new acceptable wait.
 
 Unless its ``rework`` says otherwise, a route is rework if it leads back to a step that the customer must have
-passed, or from work on her file to contacts without which that work could have gone on. A loop of several
-rounds is planned. In an option, the routes and contacts of the baseline keep their roles.
+passed, or from work on her file to contacts without which that work could have gone on. A loop that most
+customers repeat is planned. In an option, the routes and contacts of the baseline keep their roles.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from itertools import product
+from itertools import compress, product
 from typing import NamedTuple
 
 import numpy as np
@@ -23,8 +23,11 @@ from journeysim.utils.identity_key import cache_by_identity
 
 MESSAGE_MIN = 5.0
 """Assumption: a letter or screen of up to this many minutes between two waits is only a message."""
-_SERIES_ROUNDS = 2.9
-"""Assumption: a loop of about three rounds or more on average is a planned series, such as of sessions."""
+_SERIES_ROUNDS = 2.01
+"""Assumption: a loop that most customers repeat, such as of sessions, is a planned series."""
+_FILE_SERIES_ROUNDS = 4.0
+"""Assumption: work on a file fails often enough that its loop is planned only beyond this many rounds."""
+_ROUNDING = 1e-9
 
 Route = tuple[str, str]
 """The names of a route's origin and target."""
@@ -50,17 +53,20 @@ class _Precedent(NamedTuple):
 
 def find_rework(journey: Journey) -> Rework:
     """Return the rework in a map, with the roles of its baseline if it is an option's."""
-    return _find_rework(journey, journey._rework_basis)
+    return _find_rework(journey, journey._roles_basis)
 
 
 def inherit_rework(journey: Journey, baseline: Journey | None) -> Journey:
-    """Return an option's map with the roles of a baseline, or the map itself if it has them anyway."""
+    """Return an option's map with the roles of a baseline, or the map itself if it needs none."""
     if baseline is None or journey.touchpoints == baseline.touchpoints:
         return journey
-    if _find_rework(journey, baseline) == find_rework(journey):
+    usual = _list_routes(_map_routes(baseline))
+    new_origins = (route[0] for route in _list_routes(_map_routes(journey)) if route not in usual)
+    may_skip = any(journey.touchpoints[name].without_customer for name in new_origins)  # see `skipped_limits`
+    if not may_skip and _find_rework(journey, baseline) == find_rework(journey):
         return journey
     heir = journey.with_sections()
-    heir._rework_basis = baseline
+    heir._roles_basis = baseline
     return heir
 
 
@@ -190,8 +196,10 @@ class _CustomerView:
             for route in self._list_kept_routes(name):
                 row[-1 if route.target == LEAVE else names.index(route.target)] += route.share
             row[:] /= row.sum() or 1.0
-        number = names.index(step)
-        return bool(count_passages(moves[:, :-1])[number, number] >= _SERIES_ROUNDS)
+        passages, number = count_passages(moves[:, :-1]), names.index(step)
+        loop = compress(names, passages[number] * passages[:, number] > _ROUNDING)
+        least = _SERIES_ROUNDS if self._files.isdisjoint(loop) else _FILE_SERIES_ROUNDS
+        return bool(passages[number, number] > least)
 
     def _can_end_case(self, name: str) -> bool:
         return any(route.target == LEAVE for route in self._list_kept_routes(name))

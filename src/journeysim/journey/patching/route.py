@@ -109,5 +109,5 @@ def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable
     typed = build_patches(patches, "patch", remove)
     changes = [respell_patch(patch, Journey, lambda: written.data) for patch in typed]
     patched = load_changed_map(written, changes, log, update_records, as_sketch=journey.is_sketch)
-    patched = inherit_rework(patched, journey._rework_basis)
+    patched = inherit_rework(patched, journey._roles_basis)
     return inherit_salary_basis(mark_closed_dates(patched, get_closed_dates(journey)), journey)

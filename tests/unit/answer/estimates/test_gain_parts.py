@@ -55,7 +55,7 @@ def test_range_encloses_80_percent_of_further_replications(count):
 def test_removed_customers_take_their_margins_and_acquisition_costs_with_them():
     ones, lost = np.ones((3, 1)), np.full((3, 1), 10.0)
     ledger = CustomerLedger(
-        1200 * ones, 1000 * ones, lost, lost, ones, 0 * ones, ones, np.array([5000]), 1000 * ones
+        1200 * ones, 1000 * ones, lost, lost, ones, 0 * ones, ones, np.array([5000]), 1000 * ones, 0 * ones
     )
     rules = MoneyRules.model_construct(acquisition_cost_ratio=2, retention_share=0.1, served_share=0)
     others = ledger.remove_customers(np.array([5.0, 5.0, 0.0]))
