@@ -52,8 +52,10 @@ def _find_limit_between(baseline: Journey, file: str, step: str) -> Distribution
         return None
     passed = find_reachable_nodes([file], lambda name: planned[name] - {step})
     wait = next((rule for contact, rule in _iter_waits_for(baseline, step) if contact in passed), None)
-    if wait is None or wait.acceptable_wait is not None:
-        return wait and wait.acceptable_wait
+    if wait is None:
+        return None
+    if wait.acceptable_wait is not None:
+        return wait.acceptable_wait
     # A wait without a limit brings its length, so that it uses up none of the other's.
     return get_delay(wait) if wait.after is not None else baseline.touchpoints[step].service_time
 
