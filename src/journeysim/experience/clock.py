@@ -65,11 +65,9 @@ class Clock(ColumnArrays):
         """
         clocks, size = self[first], self.limit.size
         readings = Readings(np.zeros(size), np.zeros(size, dtype=np.bool_))
-        if self.is_idle:
-            return clocks, readings
         clocks = replace(clocks, place=np.fmin(clocks.place, np.inf))
         length = np.diff(first, append=size)
-        for number in range(1, length.max()):
+        for number in range(1, length.max(initial=0)):
             cases = np.flatnonzero(length > number)
             cases = cases[~is_enquiry[first[cases] + number]]
             rows = first[cases] + number
