@@ -29,7 +29,7 @@ SHARED = """
     segments.*.day_factor segments.*.talkativeness staff.*.absent staff.*.count staff.*.people staff.*.shifts
 """
 """Paths that only code outside the engines and the scorer reads, such as the calendar or the market."""
-ONLY_SCORED = {"encounter_weight", "attentive_share", "blame", "moment_of_truth", "meets_need"}
+ONLY_SCORED = {"encounter_weight", "attentive_share", "blame", "moment_of_truth", "meets_need", "rework"}
 SCORED_ONCE = {
     "outcomes",
     "outcome",
