@@ -177,6 +177,8 @@ class _CustomerView:
         """Return whether a route takes some customers back to a step that they passed before a wait."""
         if target in self._known.series or not self._must_pass(target, origin):
             return False
+        if origin not in _walk(self.graph, [target]):
+            return False  # she comes back after a setback
         in_visit = find_reachable_nodes([target], self._find_steps_in_visit)
         is_one_visit = origin in in_visit and target in self._find_steps_in_visit(origin)
         return not is_one_visit and not self._is_series(target)

@@ -60,6 +60,7 @@ def load_pair(before, after, **keys):
         (BY_SEGMENT, SEGMENTS, set()),
         (sent_back(0.3, "ask"), {}, {("talk", "ask")}),
         (SERIES, {}, set()),
+        ({"ask": desk(failure_rate=0.2, if_failed=to("dial", 1)), "dial": alone(next="ask")}, {}, set()),
         (sent_back(0.5, "talk"), {}, {("talk", "talk")}),
         (sent_back(0.6, "talk"), {}, set()),
         (estate(0.6) | {"resend": app(next=to("check"))}, {}, LOST),

@@ -11,6 +11,7 @@ from journeysim.answer.decision.records import Finding, Key, Minutes, Share
 from journeysim.answer.estimates.results import OptionResult
 from journeysim.answer.estimates.scorecard import Exclusion, Scorecard
 from journeysim.journey.checks.raised_limits import RaisedLimit
+from journeysim.journey.checks.skipped_limits import find_skipped_limits
 from journeysim.journey.schema.channel_kinds import is_self_service_channel
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import Touchpoint
@@ -29,13 +30,7 @@ def find_overrated_steps(card: Scorecard) -> Iterator[Finding]:
     for option in card.list_excluded(Exclusion.ACCEPTS_MORE):
         before, after = card.get_definition_pair(option)
         yield _advise_on_limit(option.name, list_raised_limits(after, before)[0])
-    # An option that joins the parts of a delay looks too bad if each of them had the whole limit.
-    joined = (
-        each
-        for option in card.ranked_options
-        for each in list_raised_limits(*card.get_definition_pair(option))
-    )
-    if split := next(filter(_repeats_limit, joined), None):
+    if split := next(_find_joined_delays(card), None):
         yield Finding.of(
             "acceptable_wait_repeated", options=(card.baseline.name,), routes=tuple(split.divide())
         )
@@ -49,6 +44,14 @@ def _advise_on_limit(option: str, raised: RaisedLimit) -> Finding:
         Finding.of("limit_share", share=Share(share), route=route) for route, share in shares.items()
     )
     return Finding.of("divide_limit", option=option, limit=limit, parts=parts)
+
+
+def _find_joined_delays(card: Scorecard) -> Iterator[RaisedLimit]:
+    """Yield the baseline's delays in parts that an option joins, and so looks too bad."""
+    for option in card.ranked_options:
+        before, after = card.get_definition_pair(option)
+        if not any(map(find_skipped_limits, after.branch_maps)):  # such a file keeps both limits
+            yield from filter(_repeats_limit, list_raised_limits(before, after))
 
 
 def _repeats_limit(raised: RaisedLimit) -> bool:

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 from tests.support.branch.days import changed
+from tests.support.branch.waiting_maps import file, replace_steps, signing, write_map, write_scenario
 from tests.support.market.laws import DONE, fixed, points
 
 import journeysim
@@ -111,6 +112,14 @@ def test_an_option_that_drops_a_limit_is_told_to_keep_it():
 @pytest.mark.parametrize(("today", "is_said"), [(sms(8, 8), True), (sms(3.2, 4.8), False)])
 def test_joining_parts_that_each_have_the_whole_acceptable_wait_is_noted(today, is_said):
     assert find(run(today, JOINED), SPLIT) == ({"options": ("Today",), "routes": ROUTES} if is_said else None)
+
+
+@pytest.mark.slow
+def test_a_file_that_skips_a_contact_needs_no_such_note():
+    unsigned = signing() | {"check": file(4, next="pay")}
+    del unsigned["sign"]
+    scenario = write_scenario(write_map(signing()), replace_steps(signing(), unsigned), days=1)
+    assert find(journeysim.run(scenario, replications=1, jobs=1, progress=None), SPLIT) is None
 
 
 @pytest.mark.slow
