@@ -25,7 +25,7 @@ def find_skipped_limits(journey: Journey) -> dict[Route, Distribution]:
     routes = [
         (name, target)
         for name, point in journey.touchpoints.items()
-        for rule in point.next
+        for rule in point.get_rules("next")
         for target, _share in rule.targets
         if target != LEAVE and (rule.after is not None or journey.touchpoints[target].without_customer)
     ]
@@ -74,7 +74,7 @@ def _iter_waits_for(journey: Journey, step: str) -> Iterator[tuple[str, RoutingR
     """Yield the planned contacts, and their rules, after which a case comes to a step without another."""
     planned, side_steps = map_planned_routes(journey), find_rework(journey).side_steps
     for name, point in journey.touchpoints.items():
-        for rule in () if point.without_customer or name in side_steps else point.next:
+        for rule in () if point.without_customer or name in side_steps else point.get_rules("next"):
             targets = planned[name].intersection(dict(rule.targets))
             if any(step in _follow_file(journey, planned, each) for each in targets):
                 yield name, rule
