@@ -87,7 +87,7 @@ def test_every_further_day_loses_in_either_half():
 
 
 def test_a_stricter_customer_is_less_satisfied():
-    assert_falling(*(cases(two_waits((7, limit), alone(), (7, limit))) for limit in (40, 12, 8)))
+    assert_falling(*(cases(two_waits((7, limit), alone(), (7, limit))) for limit in (20, 12, 8)))
 
 
 # Stages
@@ -98,7 +98,7 @@ def test_each_limit_holds_for_its_own_route():
         return cases(two_waits(first, alone(), second))
 
     assert_same(receipt((1,), (13,)), receipt((1, 3), (13,)))
-    assert_same(cases(one_wait(14, 20)), receipt((1, 3), (13, 20)), within=3)
+    assert_same(cases(one_wait(14, 20)), receipt((1, 3), (13, 20)))
     assert_falling(cases(one_wait(14, 20)), receipt((6, 3), (8, 20)), by=20)
     assert_falling(receipt((13, 20), (1, 3)), receipt((7, 20), (7, 3)), by=20)
 
