@@ -47,6 +47,7 @@ WRITTEN_TIME_READERS = {
     "branch/engines/native.py",
     "branch/model/plan.py",
     "branch/sampling/draws.py",
+    "journey/checks/skipped_limits.py",
     # These read the field of the same name in a fit to a log.
     "calibration/estimation/fit.py",
     "calibration/maps/fitted_map.py",

@@ -91,7 +91,8 @@ def test_time_costs_the_logarithm_of_days_and_work_in_an_app(minutes, days):
     plain = {"set": {"visits.disposition_sd": 0, "visits.mood_sd": 0}}
     run = simulate(steps, {"behaviour.effort.time": 0}, behaviour=plain, days=20, start_date="2027-03-01")
     felt, unfelt = (run.cases.filter(option=each.name)["case_score"].median() for each in run.options)
-    assert unfelt - felt == pytest.approx(0.06 * log1p(days + (minutes - 5) / 10), abs=1e-5)
+    waited = days or 1 / (8 * 60)  # within one day, the file's minute counts
+    assert unfelt - felt == pytest.approx(0.06 * log1p(waited + (minutes - 5) / 10), abs=1e-5)
 
 
 def test_days_overlap_with_a_return_to_an_app():

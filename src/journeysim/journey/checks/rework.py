@@ -70,6 +70,12 @@ def inherit_rework(journey: Journey, baseline: Journey | None) -> Journey:
     return heir
 
 
+def has_waits(journey: Journey) -> bool:
+    """Return whether a map has delays or work on files, without which nothing is rework."""
+    points = journey.touchpoints.values()
+    return any(point.without_customer or any(rule.after for rule in point.rules) for point in points)
+
+
 def map_planned_routes(journey: Journey) -> dict[str, set[str]]:
     """Return the steps that can directly follow each step without rework or a setback in person."""
     return _drop_routes(_map_routes(journey), find_rework(journey).routes)
@@ -77,10 +83,7 @@ def map_planned_routes(journey: Journey) -> dict[str, set[str]]:
 
 @cache_by_identity(maxsize=256)
 def _find_rework(journey: Journey, baseline: Journey | None) -> Rework:
-    points = journey.touchpoints
-    if not any(
-        point.without_customer or any(rule.after for rule in point.rules) for point in points.values()
-    ):
+    if not has_waits(journey):
         return Rework()
     known = _Precedent() if baseline is None else _describe_precedent(baseline)
     stated = _list_stated_roles(journey)

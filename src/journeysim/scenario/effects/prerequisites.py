@@ -15,6 +15,7 @@ from typing import Any
 
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
 from journeysim.journey.checks.conversations import find_bypassed_queues, find_steps_without_wait
+from journeysim.journey.checks.rework import has_waits
 from journeysim.journey.checks.unscored_paths import find_notices
 from journeysim.journey.expected.routes import find_steps_from
 from journeysim.journey.schema.channel_kinds import is_self_service_channel
@@ -316,6 +317,12 @@ PREREQUISITES = (
     ),
     Prerequisite(
         "touchpoints.*.blame", _can_be_blamed, _FAILURE_REASON, _FAILURE_HINT, is_value_irrelevant=False
+    ),
+    Prerequisite(
+        " ".join(f"touchpoints.*.{key}.*.rework" for key in ROUTE_KEYS),
+        lambda journey, _: has_waits(journey),
+        gettext_noop("{key} only applies where customers wait between contacts"),
+        gettext_noop("add after to the route if they come back later"),
     ),
     Prerequisite(
         "staff.*.attentive_share",

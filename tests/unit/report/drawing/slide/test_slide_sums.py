@@ -117,7 +117,7 @@ def test_a_wait_of_several_parts_has_one_share_of_dissatisfied_customers():
     share = slide.bands[0].cells[slide.worst].dissatisfied.value
     tally = slide.figures.tallies[0]
     assert share > tally.count_dissatisfied(slide.figures.worst) + 0.02
-    fall = slide.flag.stretch.falls[0]
+    fall = slide.flag.stretch.falls[0] + tally.falls["queue", "sign"]  # the wait includes that queue
     assert f"Worst point: {100 * fall:.0f} in 100 turn dissatisfied" in list_texts(lay_out_slide(slide))
     assert tally.count_dissatisfied(("queue", "sign")) > 0
     assert animated.bands[0].cells[animated.worst].dissatisfied.value == share
