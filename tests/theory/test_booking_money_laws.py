@@ -56,6 +56,14 @@ def test_half_as_many_customers_again_book_more_while_there_are_slots(taken, lea
 
 
 @pytest.mark.slow
+@pytest.mark.rough_npv
+def test_the_queue_at_opening_grows_with_the_customers():
+    queues = {"desk": {"start_with": {"touchpoint": "desk", "count": 20}}}
+    result = run_bank({"More": GROWTH}, BOOKED | {"arrivals": "0.1 per hour", "queues": queues}, MARKET)
+    assert 1.35 <= result["More"]["visits_per_day"] / result["Today"]["visits_per_day"] <= 1.55
+
+
+@pytest.mark.slow
 def test_walk_ins_who_book_instead_are_not_said_to_lose_their_branch():
     fewer = {"arrivals.volume_factor": 0.75}
     options = {"Fewer": fewer, "Booked": fewer | {"arrivals.appointments": {"per_day": 8}}}
