@@ -63,9 +63,9 @@ class Clock(ColumnArrays):
 
         The other arrays describe each contact, as in `Burdens`.
         """
-        clocks, size = self[first], self.limit.size
+        size = self.limit.size
         readings = Readings(np.zeros(size), np.zeros(size, dtype=np.bool_))
-        clocks = replace(clocks, place=np.fmin(clocks.place, np.inf))
+        clocks = replace(self[first], place=np.fmin(self.place[first], np.inf))
         length = np.diff(first, append=size)
         for number in range(1, length.max(initial=0)):
             cases = np.flatnonzero(length > number)

@@ -77,7 +77,8 @@ def describe_contacts(
     is_awaiting = (counts_days | ~np.isnan(acceptable_days)) & ~is_over
     stage = _measure_stages(batch, scores, experience, is_awaiting & ~is_enquiry)
     service_min = scores.service_min * (scores.is_substantial & ~scores.is_unmet) * stage + _SLIGHT_MIN
-    result, last_step = scores.result, np.cumsum(np.bincount(batch.steps.visit, minlength=day.size)) - 1
+    result = scores.result
+    last_step = np.cumsum(np.bincount(batch.steps.visit, minlength=day.size)) - 1
     is_remarkable = scores.is_substantial | (news != 0) | (scores.delay < 0)
     rating = np.where(is_remarkable, scores.score - scores.offset, np.inf)
     return Impressions(

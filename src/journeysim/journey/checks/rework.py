@@ -16,7 +16,13 @@ import numpy as np
 from journeysim.journey.checks.unscored_paths import find_notices
 from journeysim.journey.expected.extras import is_loss
 from journeysim.journey.expected.planned_flows import count_passages
-from journeysim.journey.expected.routes import RuleShare, find_all_targets, iter_rule_shares
+from journeysim.journey.expected.routes import (
+    RuleShare,
+    find_all_targets,
+    has_waits,
+    iter_rule_shares,
+    rule_applies,
+)
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, Touchpoint, find_reachable_nodes
 from journeysim.utils.identity_key import cache_by_identity
@@ -68,12 +74,6 @@ def inherit_rework(journey: Journey, baseline: Journey | None) -> Journey:
     heir = journey.with_sections()
     heir._roles_basis = baseline
     return heir
-
-
-def has_waits(journey: Journey) -> bool:
-    """Return whether a map has delays or work on files, without which nothing is rework."""
-    points = journey.touchpoints.values()
-    return any(point.without_customer or any(rule.after for rule in point.rules) for point in points)
 
 
 def map_planned_routes(journey: Journey) -> dict[str, set[str]]:
@@ -249,7 +249,7 @@ def iter_open_rules(point: Touchpoint, key: str, kind: tuple[str, str] | None) -
     for rule in point.get_rules(key):
         if kind is None or (when := rule.when) is None or when.is_empty:
             yield rule
-        elif kind[0] in (when.segments or kind) and kind[1] in (when.needs or kind):
+        elif rule_applies(rule, *kind, failed_before=bool(when.failed_before), waited_min=np.inf):
             yield rule
             if rule.probability == 1 and (when.failed_before, when.waited_over_min) == (None, None):
                 return  # the other rules are for other customers

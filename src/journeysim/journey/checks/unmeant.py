@@ -9,6 +9,7 @@ from typing import Any
 
 from journeysim.errors import Problem
 from journeysim.journey.calendar.days import parse_spans, suggest_daytime
+from journeysim.journey.expected.routes import has_waits
 from journeysim.journey.schema.forms.sketch import ENDLESS_PATIENCE_DAYS
 from journeysim.journey.schema.forms.typed_values import MONEY_KEY, get_last_key, holds_quantity
 from journeysim.journey.schema.hints.problems import make_problem
@@ -70,8 +71,7 @@ def _iter_morning_ends(data: Any, loc: Loc) -> Iterator[tuple[Loc, str]]:
 
 def _warn_of_patience_in_days(journey: Journey) -> Iterator[Problem]:
     """Warn of a patience for queues that seems meant for the waits between a map's visits."""
-    steps = journey.touchpoints.values()
-    if not any(step.without_customer or any(rule.after for rule in step.rules) for step in steps):
+    if not has_waits(journey):
         return
     owners: dict[Loc, Any] = {(): journey}
     for section in ("needs", "segments", "touchpoints", "queues"):

@@ -461,6 +461,12 @@ class _StateTransition:
         )
 
 
+def has_waits(journey: Journey) -> bool:
+    """Return whether a map has delays or work on files, during which customers wait at home."""
+    points = journey.touchpoints.values()
+    return any(point.without_customer or any(rule.after for rule in point.rules) for point in points)
+
+
 def find_all_targets(touchpoint: Touchpoint) -> set[str]:
     """Return every touchpoint that can directly follow a given touchpoint, however unlikely."""
     return set(touchpoint.list_targets("route")) - {LEAVE}

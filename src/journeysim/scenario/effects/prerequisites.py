@@ -15,9 +15,8 @@ from typing import Any
 
 from journeysim.journey.calendar.days import is_weekday_term, parse_day_terms
 from journeysim.journey.checks.conversations import find_bypassed_queues, find_steps_without_wait
-from journeysim.journey.checks.rework import has_waits
 from journeysim.journey.checks.unscored_paths import find_notices
-from journeysim.journey.expected.routes import find_steps_from
+from journeysim.journey.expected.routes import find_steps_from, has_waits
 from journeysim.journey.schema.channel_kinds import is_self_service_channel
 from journeysim.journey.schema.model import PHONE_CHANNELS, Journey
 from journeysim.journey.schema.servers import RosterFile
@@ -170,12 +169,11 @@ def _is_day_type_named(journey: Journey, loc: Loc) -> bool:
 
 def _follows_country(journey: Journey, _: Loc) -> bool:
     """Return whether anything in a map can depend on public holidays or working days."""
-    steps = journey.touchpoints.values()
     return (
         journey.calendar.follows_country(journey.day_keys)
         or "holiday" in journey.day_types  # whose own dates are checked instead
         or any(re.search("after|before", term) for term in _list_day_terms(journey))
-        or any(step.without_customer or any(rule.after for rule in step.rules) for step in steps)
+        or has_waits(journey)
         or bool(journey.people or journey.has_files_by_day or journey.arrivals.recorded is not None)
     )
 
