@@ -36,6 +36,7 @@ class Contact(NamedTuple, Generic[_Column]):
     case_day: _Column
     contact: _Column
     delay_ratio: _Column
+    has_failed: _Column
     tick: _Column  # `NONE` if the time is to follow the day's arrivals
     low: _Column
     high: _Column
@@ -76,10 +77,10 @@ def get_draw_id(stack: IntArray) -> DrawId:
 def unstack_visits(stack: IntArray) -> ArrivalArrays:
     """Convert a stack to visits, in the same order."""
     rows = np.ascontiguousarray(stack)
-    person, segment, need, start, case, case_day, contact, ratio, tick = rows[:LOW]
+    person, segment, need, start, case, case_day, contact, ratio, has_failed, tick = rows[:LOW]
     day, order, line, early = rows[DAY:]
     first = day, tick, segment, need, start, line, order, get_draw_id(rows)
-    return ArrivalArrays(*first, case, contact, case_day, person, early, ratio)
+    return ArrivalArrays(*first, case, contact, case_day, person, early, ratio, has_failed)
 
 
 def merge_stacks(stacks: Sequence[IntArray]) -> ArrivalArrays:

@@ -1,7 +1,7 @@
 """Simulation of consecutive days as one period, so that queues carry over at midnight.
 
 A visit belongs to the day on which it began, and its steps are timed in ticks after that day's midnight.
-Maps with follow-ups are still simulated day by day, because follow-ups are known only at the end of a day.
+Maps with follow-ups are simulated day by day instead; see `overnight`.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ def _simulate_stretch(
     order[np.argsort(arrivals.visit_id)] = np.arange(visit.size)
     arrivals = replace(arrivals, day=np.zeros_like(midnight), tick=arrivals.tick + midnight, order=order)
     closes = last.draws.plan.day.closes + (last.number - first.number) * TICKS_PER_DAY
-    serves_after_close = last.draws.plan.day.serves_after_close or last.draws.plan.is_open_overnight
+    serves_after_close = last.draws.plan.serves_after_close
     # The last day is repeated, because it can stay open past the time at which the days change over.
     tickets = tuple(limits for each in (*stretch, last) for limits in each.draws.plan.day.ticket_limits)
     day = replace(
@@ -94,7 +94,7 @@ def _simulate_stretch(
     )
     rosters = zip(*(each.draws.capacity[each.position] for each in stretch), strict=True)
     capacity = (tuple(map(MultiDaySchedule, rosters)),)
-    plan = replace(first.draws.plan, day=day)
+    plan = replace(first.draws.plan, day=day, is_open_overnight=False)
     changeover = first.draws.plan.day.closes - TICKS_PER_DAY if len(stretch) > 1 else None
     steps = engine(plan, Draws(plan, arrivals, capacity, first.draws.streams, midnight, changeover))
     return replace(steps.shift_earlier(midnight[steps.visit]), visit=visit[steps.visit])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from functools import cached_property, lru_cache
 from itertools import groupby, pairwise
@@ -132,6 +132,18 @@ class MultiDaySchedule:
                 )
                 yield change._replace(tick=change.tick + number * TICKS_PER_DAY, is_off_roster=is_off_roster)
             rostered, was_down = counts.rostered[-1], counts.down[-1] if counts.down else was_down
+
+
+@dataclass(frozen=True)
+class OvernightSchedule(ServerSchedule):
+    """One day's servers, followed by the next day's for the customers who are still there at midnight."""
+
+    tomorrow: ServerSchedule = field(kw_only=True)
+
+    def iter_changes(self, was_down: frozenset[int] = frozenset()) -> Iterator[CapacityChange]:  # noqa: ARG002
+        """Yield the changes of both days."""
+        today = ServerSchedule(self.ticks, self.counts, self.down)
+        return MultiDaySchedule((today, self.tomorrow)).iter_changes()
 
 
 class TicketLimits(NamedTuple):
@@ -327,6 +339,17 @@ def build_outside_roster(
     )
     distinct = [next(run) for _, run in groupby([*changes, (end, 0)], itemgetter(1))]
     return OutsideRoster(list(journey.staff).index(group), tuple(distinct), days, to_ticks(paid_min))
+
+
+def get_plan_date(journey: Journey, day: OpenDay) -> date:
+    """Return the date to use when looking up a simulated day's opening hours and rosters.
+
+    If the day replays a date of an arrival log, that date is returned.
+    """
+    if day.log_day is None:
+        return day.date
+    log = journey.arrivals.recorded
+    return day.date if log is None else log.dates[day.log_day]
 
 
 def is_open_overnight(journey: Journey, day: date) -> bool:

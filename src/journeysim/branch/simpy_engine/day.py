@@ -53,6 +53,6 @@ def wave_on(env: BranchEnvironment, branch: BranchDay) -> ProcessGenerator:
 def closing(env: BranchEnvironment, branch: BranchDay) -> ProcessGenerator:
     """Close the doors, and send waiting customers home unless the map serves them after closing (rule 8)."""
     yield env.at(branch.plan.day.closes, CLOSING)
-    if not branch.plan.day.serves_after_close:
+    if not branch.plan.serves_after_close:
         branch.is_sending_home = True
         branch.send_home()

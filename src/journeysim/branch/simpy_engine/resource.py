@@ -530,11 +530,13 @@ class BranchDay:
     def find_target(self, visit: VisitState, outcome: StepOutcome) -> int:
         """Return where the map sends a customer whose step ends in a given way.
 
-        The target depends on the customer's class, earlier failures and total wait.
+        The target depends on the customer's class, earlier failures, total wait and the opening hours.
         """
-        step = visit.steps[-1]
-        route = self.plan.touchpoint_plans[step.touchpoint].route
-        situation = route.find_situation(visit.has_failed, visit.waited, outcome)
+        step, plan = visit.steps[-1], self.plan
+        route = plan.touchpoint_plans[step.touchpoint].route
+        failed_earlier = plan.remembers_failures and bool(visit.draws.arrivals.has_failed[visit.number])
+        is_closed = route.checks_hours and route.meets_closure(plan.closures, visit.steps[0].joined, self.now)
+        situation = route.find_situation(visit.has_failed or failed_earlier, visit.waited, outcome, is_closed)
         return step.draws.destination.item(situation, visit.number)
 
     def skip_courtesy(self, visit: VisitState) -> int:

@@ -27,7 +27,7 @@ static Case *open_case(Cases *s, const Departure *visit, int64_t origin) {
     int64_t age = s->today.run_number - visit->case_day; /* negative after a first contact out of hours */
     FOR_CASE_LISTS(EMPTY, c);
     c->serial = ++s->serial, c->origin = origin, c->draw_id = visit->draw_id;
-    c->number = visit->case_id, c->contacts = visit->contact;
+    c->number = visit->case_id, c->contacts = visit->contact, c->has_failed = (int)visit->has_failed;
     c->person = visit->person, c->segment = visit->segment, c->need = visit->need;
     c->began = s->today.number - age, c->start = visit->joined + earlier_of(age, 0) * TICKS_PER_DAY;
     c->left = s->today.number, c->left_tick = NEVER, c->acceptable_days = NAN;
@@ -67,6 +67,7 @@ static void begin_wait(Cases *s, const Departure *visit) {
         VisitStep step = s->departure_steps.at[i];
         PAD(c->reached, step.step + 1);
         c->reached.at[step.step] = 1;
+        c->has_failed |= step.outcome == FAILED;
         if (today->steps[step.step].starts_limit && step.outcome == SERVED)
             note_fact(&s->limits, c->number, step.step, c->left);
     }
@@ -131,7 +132,7 @@ static void add_contact(Cases *s, Contacts *list, Case *c, int64_t step, int64_t
     Words words = draw_words(s, c, stream);
     APPEND(*list, (CaseContact){c->person, c->segment, find_need(get_map(s), c->need), s->today.steps[step].number,
                                 c->number, to_run_number(s, c->began), ++c->contacts,
-                                (int64_t)ceil(DELAY_RATIO_SCALE * ratio), tick, (int64_t)words.word[0],
+                                (int64_t)ceil(DELAY_RATIO_SCALE * ratio), c->has_failed, tick, (int64_t)words.word[0],
                                 (int64_t)words.word[1]});
     if (list == &s->coming) s->must_stop += (int)s->today.steps[step].must_stop;
 }
@@ -210,8 +211,8 @@ static int64_t find_channel_moment(const Cases *s, const Case *c, int64_t channe
 static void call_customer(Cases *s, Case *c, Timer call) {
     const CaseDayInputs *today = &s->today;
     int64_t tick = s->now - s->midnight, moment = call.is_timed && is_open(today, tick) ? tick : NEVER;
-    for (int64_t i = 0; moment == tick && i < today->pause_count; i++)
-        if (today->pauses[2 * i] <= tick && tick < today->pauses[2 * i + 1]) moment = today->pauses[2 * i + 1];
+    for (int64_t i = 0; moment == tick && i < today->closure_count; i++)
+        if (today->closures[2 * i] <= tick && tick < today->closures[2 * i + 1]) moment = today->closures[2 * i + 1];
     moment = earlier_of(moment, find_channel_moment(s, c, today->steps[call.step].channel, tick, call.is_timed));
     if (moment == NEVER) APPEND(s->due, call);
     else if (moment > tick) call.is_timed = 1, set_timer(s, c, s->midnight + moment, CALL, call);

@@ -85,8 +85,8 @@ typedef struct {
     const FileTeam *teams;
     const uint8_t *is_held; /* by need's number, then rule */
     /* the hours; times are ticks after midnight */
-    int64_t opens, closes, pause_count, profile_size;
-    const int64_t *pauses; /* the start and end of each */
+    int64_t opens, closes, closure_count, profile_size;
+    const int64_t *closures; /* as in EngineInputs */
     const double *profile_ticks, *profile_arrivals;
     const ChannelSpan *spans;
     const uint8_t *is_bank_day; /* by date */
@@ -99,7 +99,7 @@ typedef struct {
 
 /* Some visits and their steps, as in ArrivalArrays and StepArrays. */
 typedef struct {
-    const int64_t *case_id, *contact, *person, *segment, *need, *case_day;
+    const int64_t *case_id, *contact, *person, *segment, *need, *case_day, *has_failed;
     const uint32_t *low, *high, *day;
     const int64_t *position; /* of each visit's day in the batch */
     const int64_t *visit, *step, *touchpoint, *queue, *joined, *started, *ended, *released, *group, *outcome;
@@ -110,7 +110,7 @@ typedef struct {
 
 /* The visits of a live day, in the arrays that its engine reads. The scheduler fills those from `known` onwards. */
 typedef struct {
-    int64_t *case_id, *contact, *person, *segment, *need, *case_day;
+    int64_t *case_id, *contact, *person, *segment, *need, *case_day, *has_failed;
     int64_t *tick, *order, *customer_class, *start, *wait_start;
     uint32_t *low, *high, *day;
     int64_t *acceptable_wait; /* this and `rule_draws` are NULL unless the engine reads them */
@@ -135,7 +135,8 @@ typedef struct { char *out; int64_t *ends; int64_t capacity; } CaseBuffer;
 enum CaseOutcome { WITHDRAWN, UNSERVED, OTHER, BUILT_IN_OUTCOMES };
 
 typedef struct {
-    int64_t person, segment, need_number, start_number, case_id, case_day, contact, delay_ratio, tick, low, high;
+    int64_t person, segment, need_number, start_number, case_id, case_day, contact, delay_ratio, has_failed;
+    int64_t tick, low, high;
 } CaseContact;
 
 enum LegKind { CONTACT_LEG, WORK_LEG, DELAY_LEG };

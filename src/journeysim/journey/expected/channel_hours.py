@@ -106,6 +106,26 @@ def is_open_longer(journey: Journey, channel: str, day: date) -> bool:
     return _sum_arrivals(((0, 1.0),), own, own, _list_spans(journey.hours_on, day)) > 0
 
 
+def outlasts_branch(journey: Journey, channel: str) -> bool:
+    """Return whether a channel is open at any of the moments at which the branch closes."""
+    for day in journey.calendar.sample(journey.day_keys):
+        branch = flag_open_minutes(journey, day)
+        if (branch[:-1] & ~branch[1:] & flag_open_minutes(journey, day, channel)[1:]).any():
+            return True
+    return False
+
+
+def can_find_closed(journey: Journey, origin: str, target: str) -> bool:
+    """Return whether one touchpoint has its channel's hours, in some of which another may be closed."""
+    here, there = (journey.touchpoints[name].channel for name in (origin, target))
+    if here not in journey.channels or there == here:
+        return False
+    return there not in journey.channels or any(
+        (flag_open_minutes(journey, day, here) & ~flag_open_minutes(journey, day, there)).any()
+        for day in journey.calendar.sample(journey.day_keys)
+    )
+
+
 def _list_reachable_spans(journey: Journey, channel: str, day: date) -> tuple[Span, ...]:
     """Return the periods of a calendar date in which customers can use a channel."""
     if journey.arrivals.volume_factor == 0 or is_shut_down(journey, day):

@@ -23,6 +23,7 @@ from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.touchpoints import LEAVE, RoutingRule, Touchpoint, find_reachable_nodes
 from journeysim.language import lazy_format
+from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
 
 IMPLICIT_EXIT = RoutingRule.model_construct(to=LEAVE)
@@ -52,7 +53,7 @@ def compute_destination_shares(
 
     Parameters
     ----------
-    failed_before : whether a service failed earlier in the visit.
+    failed_before : whether a service failed earlier in the case.
     waited_min : total wait so far in the visit, in minutes.
     key : one of `ROUTE_KEYS`, for another result than a successful service.
 
@@ -148,6 +149,19 @@ def rule_applies(
     )
 
 
+@cache_by_identity(maxsize=64)
+def remembers_failures(journey: Journey) -> bool:
+    """Return whether any route depends on the failures of a case's earlier contacts.
+
+    If a case could then never end, ``failed_before`` can only be meant for the current contact.
+    """
+    conditions = (rule.when for point in journey.touchpoints.values() for rule in point.rules if rule.when)
+    if all(when.failed_before is None for when in conditions):
+        return False
+    routes = RouteAnalysis(journey, (), remembers=True)
+    return not (routes.loops or routes.endless_loops)
+
+
 def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts: bool = False) -> FloatArray:
     """Build the transition matrix between touchpoints for one customer segment and request type.
 
@@ -158,13 +172,14 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
     Returns
     -------
     Array of shape (2 × touchpoints, 2 × touchpoints). State ``i`` is touchpoint i with no failed service so
-    far in the visit, and state ``touchpoints + i`` is the same touchpoint after a failure. The probability of
+    far, and state ``touchpoints + i`` is the same touchpoint after a failure. The probability of
     leaving is 1 minus the row sum.
     """
     names = list(journey.touchpoints)
     index = {name: number for number, name in enumerate(names)}
     count = len(names)
     matrix = np.zeros((2 * count, 2 * count))
+    remembers = contacts and remembers_failures(journey)
     for row, touchpoint in enumerate(journey.touchpoints.values()):
         for failed, (key, share) in product((False, True), touchpoint.result_shares.items()):
             source = row + count * failed
@@ -175,7 +190,9 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
             )
             for destination, probability in destinations.items():
                 if destination.touchpoint != LEAVE and (contacts or not destination.is_later_contact):
-                    has_failed = (failed or key == "if_failed") and not destination.is_later_contact
+                    has_failed = (failed or key == "if_failed") and (
+                        remembers or not destination.is_later_contact
+                    )
                     matrix[source, index[destination.touchpoint] + count * has_failed] += probability * share
     return matrix
 
@@ -549,6 +566,7 @@ class RouteAnalysis:
     Parameters
     ----------
     arriving_kinds : the (segment, need) pairs that actually arrive.
+    remembers : the result of `remembers_failures`.
 
     Attributes
     ----------
@@ -559,8 +577,11 @@ class RouteAnalysis:
         wait.
     """
 
-    def __init__(self, journey: Journey, arriving_kinds: Collection[tuple[str, str]]) -> None:
+    def __init__(
+        self, journey: Journey, arriving_kinds: Collection[tuple[str, str]], *, remembers: bool
+    ) -> None:
         self._journey = journey
+        self._remembers = remembers
         self._names = list(journey.touchpoints)
         self._index = {name: number for number, name in enumerate(self._names)}
         self.reached: dict[str, set[tuple[str, str]]] = {}
@@ -672,7 +693,7 @@ class RouteAnalysis:
                 for destination, probability in destinations.items():
                     chance = probability * share
                     if destination.is_later_contact:
-                        later += self._build_targets(destination.touchpoint, chance, 0)
+                        later += self._build_targets(destination.touchpoint, chance, offset * self._remembers)
                     else:
                         targets += self._build_targets(destination.touchpoint, chance, offset)
             transitions[_StateTransition(outcome, tuple(targets), tuple(later))] = None

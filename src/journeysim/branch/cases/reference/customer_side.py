@@ -68,6 +68,7 @@ class CustomerSide:
         if path is not None:
             reached.update(set(compress(path.touchpoints, path.reached)).intersection(plan.touchpoints))
         case = self._open_case(departure.origins, departure.row, rule.origin, reached, path, departure.joined)
+        case.has_failed |= any(result == StepOutcome.FAILED for _, result in departure.steps)
         if today.journey.channels:
             case.left = now // TICKS_PER_DAY
         for name in today.limits.starting_steps:
@@ -125,6 +126,7 @@ class CustomerSide:
             row=row,
             origin=origin,
             reached=reached,
+            has_failed=bool(visits.has_failed[row]),
         )
         return case
 
@@ -209,7 +211,7 @@ class CustomerSide:
         case.contacts += 1
         who = case.person, case.segment, plan.needs.index(case.need), plan.touchpoint_numbers[start]
         history = case.number, self.today.to_day_number(case.began), case.contacts
-        return Contact(*who, *history, ceil(DELAY_RATIO_SCALE * ratio), tick, *words)
+        return Contact(*who, *history, ceil(DELAY_RATIO_SCALE * ratio), case.has_failed, tick, *words)
 
     # -- status enquiries ----------------------------------------------------------------------------------
 

@@ -22,6 +22,7 @@ from journeysim.branch.cases.same_day import list_follow_up_steps
 from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
+from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey.expected.closed_dates import get_actual_hours
 from journeysim.journey.schema.model import Journey
@@ -87,6 +88,7 @@ def begin_dated_waits(
         )
         ratio = 0.0 if isnan(acceptable) else elapsed / max(acceptable, 1 / MINUTES_PER_DAY)
         low, high = origins.draw_words(CONTACT_STREAM, visit)
+        results = steps.outcome[row + 1 - steps.step[row] : row + 1]
         contact = Contact(
             person=visits.person.item(visit),
             segment=segment,
@@ -96,6 +98,7 @@ def begin_dated_waits(
             case_day=case_day + (skipped if plan.outcomes else 0),
             contact=contacts + 1,
             delay_ratio=ceil(DELAY_RATIO_SCALE * ratio),
+            has_failed=int(visits.has_failed[visit] or StepOutcome.FAILED in results),
             tick=NONE,
             low=low,
             high=high,

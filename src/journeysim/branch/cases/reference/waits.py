@@ -82,6 +82,7 @@ class WaitingCase:
     row: int  # in ``origins``
     origin: str  # the touchpoint after which the customer waits
     reached: set[str]
+    has_failed: bool  # whether any service or work of the case has failed
     left_tick: int | None = None  # when it began, if patience and the acceptable wait count clock time
     acceptable_days: float = nan  # NaN if the rule sets none
     enquiries: tuple[str, tuple[float, ...]] | None = None  # see `FollowUp`
