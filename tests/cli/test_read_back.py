@@ -395,7 +395,8 @@ def test_two_lasting_overloads_at_one_step_are_both_warned_of(check):
 
 def test_step_of_a_day_warns_unless_the_customer_is_away(check):
     wait = {"service_time": "1 day"}
-    assert "a day or more" in check(touchpoints={"desk": DESK, "wait": wait})[1]
+    assert "a day or more" in check(touchpoints={"desk": DESK | wait})[1]
+    assert "a day or more" not in check(touchpoints={"desk": DESK, "wait": wait})[1]
     away = wait | {"lane": "back", "without_customer": True, "next": [{"to": "leave", "outcome": "done"}]}
     assert (
         "a day or more"

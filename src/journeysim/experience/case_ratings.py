@@ -71,6 +71,13 @@ def count_unmet_visits(kind: str, totals: BranchTotals) -> CaseRatings:
     )
 
 
+def count_unmet_cases(kind: str, totals: BranchTotals) -> CaseRatings:
+    """Return `_count_unmet` for days of one kind, provided that no case that ends on them is served."""
+    return CaseRatings(
+        {("day", hash_name(kind), name): int(totals.sums[0, VisitSum.CASES]) for name in ("all", "unmet")}
+    )
+
+
 def compute_never_served(ratings: CaseRatings, kinds: Iterable[str]) -> float:
     """Return the share of unmet needs among the cases that ended on some kinds of day."""
     keys = list(map(hash_name, kinds))

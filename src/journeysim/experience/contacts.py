@@ -120,7 +120,7 @@ def describe_contacts(
         culprit=np.where(batch.withdrawn, labels.contacts, labels.culprits),
         wait_source=np.full_like(day, labels.waits),
         waits_since=np.where(is_enquiry, np.nan, day),
-        left_tick=batch.steps.ended[last_step],
+        left_tick=_find_departures(batch, last_step),
         acceptable_days=acceptable_days,
         clock=_start_clocks(experience, np.where(is_over, NONE, rule), acceptable_days, arrivals.delay_ratio),
         counts_days=counts_days,
@@ -130,6 +130,15 @@ def describe_contacts(
         ending=np.where(batch.withdrawn, waiting.given_up, np.nan),
         outcome=outcome,
     )
+
+
+def _find_departures(batch: SimulatedDays, last_step: IntArray) -> IntArray:
+    """Return the tick at which each customer goes home, which is before a step of days without staff."""
+    steps, is_waited_out = batch.steps, batch.plan.is_waited_out
+    if is_waited_out is None:
+        return steps.ended[last_step]
+    is_at_home = is_waited_out[steps.touchpoint[last_step], batch.draws.customer_class]
+    return np.where(is_at_home, steps.joined[last_step], steps.ended[last_step])
 
 
 def _measure_stages(

@@ -62,7 +62,7 @@ static void begin_wait(Cases *s, const Departure *visit) {
     note_fact(&s->visits, visit->case_id, visit->contact, HAS_BEGUN);
     if (c->contacts > 1) APPEND(s->waits, (WaitRecord){.event = BEGINS, .case_id = c->number, .contacts = c->contacts});
     c->map = today->map, c->rule = visit->rule;
-    if (today->has_channels) c->left = to_day(now);
+    c->left = to_day(now);
     for (int64_t i = visit->steps_begin; i < visit->steps_end; i++) {
         VisitStep step = s->departure_steps.at[i];
         PAD(c->reached, step.step + 1);

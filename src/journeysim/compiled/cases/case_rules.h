@@ -7,7 +7,6 @@
 
 #include "../branch/branch_day.h"
 
-#define TICKS_PER_DAY ((int64_t)24 * 60 << 20)
 #define MINUTES_PER_DAY 1440.0
 #define DELAY_RATIO_SCALE 1048576.0
 #define MAX_WAIT_DAYS 1e7 /* a later event never happens, and its tick could overflow */
@@ -79,7 +78,7 @@ enum NeedCount { CASES_PROMISED, CASES_IN_TIME, CASES_ENQUIRIES, NEED_COUNTS };
 /* One open day, as in `Today`. */
 typedef struct {
     /* today's map */
-    int64_t map, step_count, queue_count, has_channels, has_timed_contacts, is_interleaved;
+    int64_t map, step_count, queue_count, has_timed_contacts, is_interleaved;
     const CaseStep *steps;
     const NeedLimits *needs;
     const FileTeam *teams;

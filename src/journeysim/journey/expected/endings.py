@@ -61,7 +61,7 @@ def compute_endings(journey: Journey) -> Endings:
             sent = reached * route.share
             retained = sent * compute_retained_share(route.rule, kind[0], kind[1], journey.country)
             shares["withdrawn"] += sent - retained
-            was_away = route.rule.after is not None or point.without_customer
+            was_away = route.rule.after is not None or point.without_customer or point.is_waited_out(*kind)
             if route.target == LEAVE:
                 ending = name_ending(key, route.rule)
                 left = retained * unmet[kind].get(name, 0.0) * (ending == "other")

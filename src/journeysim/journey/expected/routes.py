@@ -479,8 +479,12 @@ class _StateTransition:
 
 
 def has_waits(journey: Journey) -> bool:
-    """Return whether a map has delays or work on files, during which customers wait at home."""
+    """Return whether a map has delays, work on files or steps of days, during which customers are at home."""
     points = journey.touchpoints.values()
+    if any(
+        point.is_waited_out(*kind) for point in points for kind in product(journey.segments, journey.needs)
+    ):
+        return True
     return any(point.without_customer or any(rule.after for rule in point.rules) for point in points)
 
 

@@ -69,8 +69,7 @@ class CustomerSide:
             reached.update(set(compress(path.touchpoints, path.reached)).intersection(plan.touchpoints))
         case = self._open_case(departure.origins, departure.row, rule.origin, reached, path, departure.joined)
         case.has_failed |= any(result == StepOutcome.FAILED for _, result in departure.steps)
-        if today.journey.channels:
-            case.left = now // TICKS_PER_DAY
+        case.left = now // TICKS_PER_DAY
         for name in today.limits.starting_steps:
             if [plan.touchpoint_numbers[name], StepOutcome.SERVED] in departure.steps:
                 today.limits.note_step(case.number, name, case.left)
