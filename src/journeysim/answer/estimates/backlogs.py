@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from journeysim.answer.estimates.comparison import (
     BACKLOG,
@@ -21,6 +21,7 @@ from journeysim.journey.expected.attendance import estimate_attendance
 from journeysim.journey.expected.closed_dates import mark_closed_dates
 from journeysim.journey.expected.workload import find_overloads as find_planned_overloads
 from journeysim.journey.schema.model import Journey
+from journeysim.market.customers.state import OURS
 from journeysim.scenario.scenario import Option
 
 DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_CLOSE, DAYS_TO_RESOLUTION, "turnaround_days_mean")
@@ -64,35 +65,46 @@ def find_overloads(option: OptionResult, journey: Journey, days: Sequence[OpenDa
 
 
 def find_bank_teams(option: OptionResult, definition: Option) -> list[Team]:
-    """Return the teams of all our branches. Those with the same steps share a backlog, and count once."""
-    teams: dict[tuple[str, ...], Team] = {}
-    for journey in {id(each): each for each in definition.branch_maps}.values():
-        for team in find_teams(option, journey, definition.days):
-            known = teams.get(team.steps, team)
-            teams[team.steps] = max(known, team, key=lambda each: (each.is_overloaded, each.excess))
-    return list(teams.values())
+    """Return the teams of all our branches. Each is judged alone, and those with the same steps are added."""
+    if definition.market is None or not option.by("branch_work"):
+        return list(find_teams(option, definition.journey, definition.days))
+    teams: dict[frozenset[str], list[Team]] = {}
+    for branch in definition.market.banks[OURS].branches:
+        for team in find_teams(option, branch.journey, definition.days, branch.name):
+            teams.setdefault(frozenset(team.steps), []).append(team)
+    return list(map(_add_teams, teams.values()))
 
 
-def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
-    """Yield the teams that work on files during the simulated ``days``."""
-    work = option.by("work")
+def _add_teams(teams: Sequence[Team]) -> Team:
+    """Return the files of several teams, with the load of the one that is worst off."""
+    worst = max(teams, key=lambda each: (each.is_overloaded, each.growth_per_day, each.busy_at_work))
+    return replace(
+        worst,
+        backlog=sum(each.backlog for each in teams),
+        growth_per_day=sum(each.growth_per_day for each in teams),
+        files_per_day=sum(each.files_per_day for each in teams),
+    )
+
+
+def find_teams(
+    option: OptionResult, journey: Journey, days: Sequence[OpenDay], branch: str = ""
+) -> Iterator[Team]:
+    """Yield the teams that work on files during the simulated ``days``, at one branch if it is named."""
+    prefix = f"{branch}: " if branch else ""
+    rows = option.by("branch_work" if branch else "work").items()
+    work = {name.removeprefix(prefix): metrics for name, metrics in rows if name.startswith(prefix)}
     for groups, steps in _group_steps(journey, work).items():
         steps.sort(key=lambda step: -work[step][BACKLOG].mean)
         backlog, growth, done = (
             sum(work[step][metric].mean for step in steps)
             for metric in (BACKLOG, BACKLOG_GROWTH, "files_per_day")
         )
-        busy, at_work = _measure_busy_shares(option, journey, groups)
+        busy, at_work = _measure_busy_shares(option, journey, groups, prefix)
         # Sick days are random, so a team that never rests can fall short of its expected time at work.
         may_never_rest = at_work > busy and at_work >= _BUSY
         is_saturated = at_work >= _SATURATED or (may_never_rest and bool(_find_planned_load(journey, steps)))
         is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not at_work < _BUSY
         is_growing = growth > _MIN_GROWTH * done and (is_certain or is_saturated or not done)
-        # One branch's clearing can hide another's growth. A branch's own figure covers all its steps, so
-        # beside other steps it only stands in for a hidden overload that the map confirms.
-        in_branches, has_all_files = _sum_branch_growth(option, journey, groups), len(steps) == len(work)
-        if in_branches and (has_all_files or (not is_growing and _find_planned_load(journey, steps))):
-            growth, is_growing = max(growth, in_branches), True
         is_stuck = is_saturated and growth > -_MIN_GROWTH * done and backlog > done
         load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
         # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
@@ -130,19 +142,8 @@ def _group_steps(journey: Journey, work: Collection[str]) -> dict[tuple[str, ...
     return teams
 
 
-def _sum_branch_growth(option: OptionResult, journey: Journey, groups: Sequence[str]) -> float:
-    """Return the daily growth of the backlogs that grow, at the branches where some groups are never idle."""
-    total = 0.0
-    for branch, metrics in option.by("branch").items():
-        growth = metrics[BACKLOG_GROWTH].mean if BACKLOG_GROWTH in metrics else 0.0
-        if growth > 0 and growth > _MIN_GROWTH * metrics["files_per_day"].mean:
-            _, at_work = _measure_busy_shares(option, journey, groups, f"{branch}: ")
-            total += growth if at_work >= _SATURATED else 0.0
-    return total
-
-
 def _measure_busy_shares(
-    option: OptionResult, journey: Journey, groups: Sequence[str], prefix: str = ""
+    option: OptionResult, journey: Journey, groups: Sequence[str], prefix: str
 ) -> tuple[float, float]:
     """Return the highest busy share of some groups' rostered time, and of their expected time at work."""
     rostered, at_work = [], []

@@ -115,34 +115,12 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         ),
         priority=Priority("unseen", 40),
     ),
-    "backlog_ignored": Phrase(
-        gettext_noop(
-            "the starting_backlog of {option} is ignored, because all options in a market start from the "
-            "baseline's; compare backlogs as variants"
-        ),
-        priority=Priority("unsound", 90),
-    ),
-    "cases_stranded": Phrase(
-        gettext_noop(
-            "{option} closes a branch, but no other takes over its open cases, so they can stay unfinished; "
-            "add their value by hand"
-        ),
-        priority=Priority("unsound", 190),
-    ),
     "files_dropped": Phrase(
         gettext_noop(
-            "{option} removes or renames a step with files: they count as done on the first day, but not as "
-            "a fall in the backlog, so its growth and any gain from them are too high; keep the step's name, "
-            "or read open_cases_growth_per_day"
+            "{option} removes a step with files: they count as done on the first day, but not as a fall in "
+            "the backlog, so its growth is too high; read open_cases_growth_per_day"
         ),
         priority=Priority("always", 100),
-    ),
-    "pooled_backlogs": Phrase(
-        gettext_noop(
-            "a step's backlog is summed over the branches, so one that clears its files can hide or "
-            "understate another's overload; run the busiest branch alone"
-        ),
-        priority=Priority("always", 90),
     ),
     "open_cases_unsteady": Phrase(
         gettext_noop(

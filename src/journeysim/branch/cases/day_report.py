@@ -34,6 +34,33 @@ class ClosedCase(NamedTuple):
     wait: Wait
 
 
+class CaseSummary(NamedTuple):
+    """What another branch needs to take over an open wait. Days and ticks are on the open cases' clock."""
+
+    case: int
+    person: int
+    segment: int
+    need: str
+    step: str  # where the case is, or is going
+    began: int
+    contacts: int
+    has_failed: bool
+    due: int  # the tick at which it gets there, or 0 if it is there
+
+
+@dataclass(frozen=True)
+class BacklogChanges:
+    """The files, by step, that come or go on one morning without being part of a backlog's growth."""
+
+    added: Counter[str] = field(default_factory=Counter)
+    finished: Counter[str] = field(default_factory=Counter)  # the oldest, without any work
+
+    def leave_out_of_growth(self, day: CaseDay) -> None:
+        """Take these files out of that day's balance of files that joined and were done."""
+        for step in self.added | self.finished:
+            day.counts["joined", step] += self.finished[step] - self.added[step]
+
+
 @dataclass
 class CaseDay:
     """What happened to the open cases since the previous open day ended."""

@@ -83,9 +83,7 @@ def _describe_days(journey: Journey, rules: ExperienceRules) -> Iterator[Line]:
         if origin.without_customer:  # part of a wait that began at the last contact
             continue
         route = wait.origin, origin.get_rules(wait.key)[wait.rule]
-        is_short = wait.is_timed and not (
-            wait.follows_long_step or journey.touchpoints[target].without_customer
-        )
+        is_short = not (wait.takes_days or journey.touchpoints[target].without_customer)
         needs_by_clause = defaultdict[str, list[str]](list)
         for need, is_counted in zip(plan.needs, flags, strict=True):
             if route in routes[need]:

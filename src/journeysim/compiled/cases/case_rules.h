@@ -138,6 +138,9 @@ typedef struct {
     int64_t tick, low, high;
 } CaseContact;
 
+/* The serial number of a wait, and the fields of the named tuple. */
+typedef struct { int64_t serial, case_id, person, segment, need, step, began, contacts, has_failed, due; } CaseSummary;
+
 enum LegKind { CONTACT_LEG, WORK_LEG, DELAY_LEG };
 
 /* A `Leg`. Its place is a step, or the delay from `origin` (NONE for a deadline) to that step. */

@@ -88,7 +88,7 @@ class CustomerSide:
         self.bank.follow_rule(plan, Strand(case), departure.rule, 0, now)
 
     def adopt(self, draws: Draws, paths: Sequence[CasePath | None]) -> None:
-        """Take over cases whose next contact was to be at a touchpoint that no longer exists."""
+        """Take over cases from another branch, or from a contact at a touchpoint that no longer exists."""
         origins, names, visits = Origins(draws), draws.plan.touchpoints, draws.arrivals
         self.state.plans = dict.fromkeys(names, draws.plan) | self.state.plans
         for row, (start, path) in enumerate(zip(visits.start.tolist(), paths, strict=True)):
@@ -99,6 +99,7 @@ class CustomerSide:
             if path is not None:
                 leg = Leg(*path.wait.legs[-1])
                 strand.begin_leg(leg.place, DELAY, case.began * TICKS_PER_DAY + leg.joined)
+            self.bank.plan_deadline(case, self.today.number)
             self.state.timers.set(self.today.midnight, ARRIVE, case, Call(strand, names[start], False))
 
     def _open_case(

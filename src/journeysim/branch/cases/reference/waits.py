@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, field, replace
 from math import isnan, log, nan
 from typing import Any, NamedTuple
@@ -11,7 +11,7 @@ import numpy as np
 
 from journeysim.branch.cases.delays import draw_rule_minutes
 from journeysim.branch.cases.legs import DELAY, UNFINISHED, WORK, Leg, Wait
-from journeysim.branch.cases.needs import list_need_starts, match_needs
+from journeysim.branch.cases.renaming import NewNames
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.plan import BranchPlan, StepOutcome
 from journeysim.branch.sampling.draws import Draws
@@ -31,20 +31,27 @@ FileQueue = str | StartingBacklog | None
 class Origins:
     """The visits that began waits on one day, with their random numbers, which are drawn together."""
 
-    def __init__(self, draws: Draws) -> None:
+    def __init__(self, draws: Draws, need_names: Sequence[tuple[str, ...]] = ()) -> None:
         self._first, self.streams = draws, draws.streams
+        self._need_names = need_names or [(name,) for name in draws.plan.needs]  # all so far, latest first
         self._cache: dict[Hashable, Any] = {}
 
     def __deepcopy__(self, _: object) -> Origins:
         return self  # only the cache changes, and its entries depend on nothing but their keys
 
+    def rename_needs(self, names: NewNames) -> Origins:
+        """Return the same visits, whose needs also go by their names in a new map."""
+        if not names.needs:
+            return self
+        return Origins(self._first, [(names.needs.get(each[0], each[0]), *each) for each in self._need_names])
+
     def get_draws(self, plan: BranchPlan) -> Draws:
         """Return the visits' random inputs under the given map."""
         key, first = id(plan.touchpoint_plans), self._first
         if key not in self._cache:  # the entry keeps the plan, and so its id, alive
-            names = match_needs(list_need_starts(first.plan), list_need_starts(plan))
+            numbers = {name: number for number, name in enumerate(plan.needs)}
             need = np.array(
-                [plan.needs.index(names[name]) if name in names else 0 for name in first.plan.needs]
+                [next((numbers[n] for n in each if n in numbers), 0) for each in self._need_names]
             )
             arrivals = replace(first.arrivals, need=need[first.arrivals.need])
             self._cache[key] = Draws(replace(plan, recorded=None), arrivals, (), first.streams)
@@ -98,6 +105,20 @@ class WaitingCase:
     tasks: dict[Task, None] = field(default_factory=dict)  # unfinished tasks, in order
     strands: list[Strand] = field(default_factory=list)  # the main line first
     legs: list[Leg] = field(default_factory=list)  # the finished legs of this wait
+
+    def rename(self, names: NewNames) -> None:
+        """Give the case's need and steps their new names."""
+        rename = names.rename_step
+        self.need, self.origin = names.needs.get(self.need, self.need), rename(self.origin)
+        self.reached = set(map(rename, self.reached))
+        self.steps = {rename(step): count for step, count in self.steps.items()}
+        self.enquiries = self.enquiries and (rename(self.enquiries[0]), self.enquiries[1])
+        self.legs = [leg._replace(place=names.rename_place(leg.place)) for leg in self.legs]
+        for task in {*self.tasks, *(strand.task for strand in self.strands if strand.task)}:
+            task.touchpoint = rename(task.touchpoint)
+        for strand in self.strands:
+            strand.leg = strand.leg and (names.rename_place(strand.leg[0]), *strand.leg[1:])
+        self.origins = self.origins.rename_needs(names)
 
     def draw_days_to_next_enquiry(self) -> float | None:
         """Return the days from the start of the wait to the next enquiry, if there is one.

@@ -1,0 +1,137 @@
+"""Cases that enter a branch's simulation midway: those of a closed branch, and an option's larger backlog."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from itertools import groupby
+
+import numpy as np
+
+from journeysim.branch.cases.contact_rows import CASE, Contact, join_contacts
+from journeysim.branch.cases.day_report import CaseSummary
+from journeysim.branch.cases.follow_ups import CasePath, PendingContacts
+from journeysim.branch.engines.steps import NONE
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
+from journeysim.branch.model.plan import BranchPlan, compile_map
+from journeysim.branch.sampling.arrivals import make_visit_ids
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
+from journeysim.journey.expected.routes import compute_case_steps
+from journeysim.journey.expected.workload import compute_arrival_mix
+from journeysim.journey.schema.model import Journey
+from journeysim.utils.units import IntArray
+
+_FOREIGN_ID_BASE = 1 << 41
+"""A bit that the id of no first visit has, and so none of a branch's own cases."""
+
+
+@dataclass
+class NewIds:
+    """The ids that some foreign cases get at a branch, where their own may be taken."""
+
+    calendar: PendingContacts
+    _ids: dict[int, int] = field(default_factory=dict)
+
+    def __getitem__(self, case: int) -> int:
+        if case not in self._ids:
+            self.calendar.foreign_cases += 1
+            self._ids[case] = case >> 42 << 42 | _FOREIGN_ID_BASE | self.calendar.foreign_cases
+        return self._ids[case]
+
+    def convert(self, cases: IntArray) -> IntArray:
+        """Return the new ids of several cases."""
+        return np.array([self[case] for case in cases.tolist()], np.int64)
+
+
+def hand_over(
+    giver: PendingContacts, plan: BranchPlan, ids: NewIds, day: OpenDay, streams: RandomStreams
+) -> None:
+    """Move all open cases to the calendar of ``ids``, from one of its open days onwards.
+
+    ``plan`` is the giver's latest, and must have the receiver's names. Delays run on, but a step that a file
+    was in begins again, and its customer's patience and enquiries are forgotten until the next wait.
+    """
+    receiver = ids.calendar
+
+    def convert(path: CasePath) -> CasePath:
+        return path._replace(wait=path.wait._replace(case=ids[path.wait.case]))
+
+    for due, origin, part, is_open in giver.pop_contacts():
+        contacts = part.copy()
+        contacts[CASE] = ids.convert(part[CASE])
+        receiver.add_from(max(due, day.number), origin, contacts, is_open=is_open)
+    receiver.paths |= {ids[case]: convert(path) for case, path in giver.paths.items()}
+    receiver.withdrawals += [each._replace(path=convert(each.path)) for each in giver.withdrawals]
+    cases = giver.open_cases.summarise() if giver.open_cases else []
+    known = (each for each in cases if each.need in plan.needs and each.step in plan.touchpoints)
+    _add_open_cases(receiver, plan, [each._replace(case=ids[each.case]) for each in known], day, streams)
+    giver.paths, giver.withdrawals, giver.open_cases = {}, [], None
+
+
+def set_backlog(
+    calendar: PendingContacts,
+    journey: Journey,
+    step: str,
+    customers: Sequence[IntArray],
+    day: OpenDay,
+    streams: RandomStreams,
+) -> None:
+    """Give a step its ``starting_backlog`` on an open day, by finishing the oldest files or adding new ones.
+
+    The new files belong to some ``customers``, who are listed by segment.
+    """
+    files = calendar.open_cases.count_files_at(step) if calendar.open_cases else 0
+    change = (journey.touchpoints[step].starting_backlog or 0) - files
+    if change <= 0:
+        calendar.change_backlogs().finished[step] -= change
+        return
+    plan = compile_map(journey)
+    weights = (
+        compute_arrival_mix(journey).ravel() * compute_case_steps(journey)[plan.touchpoint_numbers[step]]
+    )
+    weights *= np.repeat([people.size > 0 for people in customers], len(plan.needs))
+    if not weights.any():
+        return
+    ids, today, cases = NewIds(calendar), calendar.close_gap(day.number), []
+    serial = np.arange(change)
+    address = DrawId.of(serial, 0, np.full_like(serial, day.number))
+    kinds, picks = (streams.uniforms(f"backlog/{each}\0{step}", address) for each in ("class", "person"))
+    classes = np.cumsum(weights).searchsorted(kinds * weights.sum())
+    numbers = make_visit_ids(address.day_number, serial)
+    for number, klass, pick in zip(numbers.tolist(), classes.tolist(), picks.tolist(), strict=True):
+        segment, need = divmod(klass, len(plan.needs))
+        person = customers[segment].item(int(pick * customers[segment].size))
+        cases.append(CaseSummary(ids[number], person, segment, plan.needs[need], step, today, 1, False, 0))
+    _add_open_cases(calendar, plan, cases, day, streams)
+
+
+def _add_open_cases(
+    calendar: PendingContacts,
+    plan: BranchPlan,
+    cases: Sequence[CaseSummary],
+    day: OpenDay,
+    streams: RandomStreams,
+) -> None:
+    """Have each case reach its step when it is due, but not before an open day."""
+    gap = day.number - calendar.close_gap(day.number)
+    files = {
+        name
+        for name, point in zip(plan.touchpoints, plan.touchpoint_plans, strict=True)
+        if point.without_customer
+    }
+    calendar.change_backlogs().added.update(
+        each.step for each in cases if each.step in files and not each.due
+    )
+
+    def find_day(case: CaseSummary) -> int:
+        return max(case.due // TICKS_PER_DAY + gap, day.number)
+
+    def describe(case: CaseSummary) -> Contact[int]:
+        who = case.person, case.segment, plan.needs.index(case.need), plan.touchpoint_numbers[case.step]
+        history = case.case, case.began + gap, case.contacts + 1
+        return Contact(*who, *history, delay_ratio=0, has_failed=case.has_failed, tick=NONE, low=0, high=0)
+
+    for due, group in groupby(sorted(cases, key=find_day), find_day):
+        rows = Contact(*join_contacts(list(map(describe, group))))
+        low, high = streams.words("handed over", DrawId.of(rows.case, 0, rows.case >> 42))
+        calendar.add_from(due, plan, np.array(rows._replace(low=low, high=high), np.int64), is_open=True)
