@@ -37,7 +37,6 @@ KNOWN_LIMITS = {
     "training, satisfaction_effect 1.6 / 0": {1: 1.82, 2: 2.11, 3: 2.21},
     "churn with only late answers / good visits": {1: 1.35, 2: 1.96, 3: 1.71},
     "repaired next day / never, points": {1: 0.262, 2: 0.263, 3: 0.248},
-    "a shorter wait beside four quick branches / alone": {1: 0.871, 2: 0.855, 3: 0.798},
     "1% failures in 200 uses, leavers per 100": {1: 3.91, 2: 2.85, 3: 2.52},
     "six weeks' outage at 200 uses a year, leavers per 100": {1: 4.68, 2: 3.69, 3: 3.46},
 }

@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 from tests.support.branch.days import changed
+from tests.support.market.findings import simulate_market
+from tests.support.market.price_laws import build_counter
 from tests.support.market.small_markets import make_scenario, run_months
 
 from journeysim.answer.decision.caveats import find_simulated_days
@@ -17,7 +19,7 @@ from journeysim.answer.decision.findings.adverse_effects import find_worse_staff
 from journeysim.answer.decision.findings.changes import compare_definitions
 from journeysim.answer.decision.findings.unfelt_times import find_unfelt_times
 from journeysim.answer.decision.records import Terms
-from journeysim.answer.estimates.scorecard import get_scorecard
+from journeysim.answer.estimates.scorecard import Scorecard, get_scorecard
 from journeysim.answer.finished_run import run
 from journeysim.answer.tables.funnel import build_funnels
 from journeysim.answer.wording.sentences import phrase_findings
@@ -234,27 +236,69 @@ def test_recorded_days_name_their_branches(tmp_path, changes, kind):
 
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
-@pytest.mark.parametrize(("minutes", "is_pooled"), [(60, True), (5, False)])
 @pytest.mark.rough_npv
-def test_answer_names_pooled_backlogs_and_a_removed_step_with_files(minutes, is_pooled):
+def test_one_branch_that_clears_its_files_hides_no_overload_and_a_removed_step_is_named():
     file, paid = {"lane": "back", "without_customer": True}, [{"to": "leave", "outcome": "paid"}]
     loans = {
         "arrivals.per_hour": 2,
         "outcomes": {"paid": {"kind": "success"}},
         "staff.clerks": {"count": 1},
         "touchpoints.counter.next": [{"to": "check"}],
-        "touchpoints.check": file | {"service_time": f"{minutes} min", "served_by": "clerks", "next": "post"},
+        "touchpoints.check": file | {"service_time": "60 min", "served_by": "clerks", "next": "post"},
+        "touchpoints.check.starting_backlog": 300,
         "touchpoints.post": file | {"service_time": "7 days", "next": paid},
     }
     branches = {"A": {"customers": 100, "count": 2, "journey": changed(BRANCH, loans)}}
     options = {
         "Today": {},
         "Direct": {"remove": ["touchpoints.post"], "set": {"touchpoints.check.next": paid}},
+        "Help": {"set": {"branches.A 2.staff.clerks.count": 3}},
     }
     bank = make_scenario(
         options, {"customers": 200, "months": 2, "branches": branches}, parameter_sampling="central"
     )
-    text = " ".join(str(run(bank, jobs=1, steps=False)).split())
-    assert ("summed over the branches" in text) == is_pooled
-    assert "removes or renames a step with files" in text
-    assert "keep the step's name, or read open_cases_growth_per_day" in text
+    result = run(bank, jobs=1, steps=False)
+    (team,) = Scorecard(result).overloads["Help"]
+    assert result["Help"]["backlog_growth_per_day"] < 0
+    busy = result.options[2].by("branch_work")["A 1: check"]
+    assert team.growth_per_day == busy["backlog_growth_per_day"].mean > 1
+    text = " ".join(str(result).split())
+    assert "removes a step with files" in text
+    assert "read open_cases_growth_per_day" in text
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+def test_a_poor_branch_beside_a_good_one_keeps_its_size():
+    slow = build_counter(20)
+    branches = {"Slow": {"customers": 1000}, "Quick": {"customers": 1000, "journey": build_counter(2)}}
+    result = simulate_market(
+        slow, {}, 1, market={"branches": branches}, replications=2, parameter_sampling="central"
+    )
+    visits = [result.options[0].by("branch")[name]["visits_per_day"].mean for name in branches]
+    assert visits == pytest.approx([4 * 8, 4 * 8], rel=0.05)
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(
+    "follow_up", [{}, {"next": [{"to": "counter", "after": "1 day", "probability": 0.01}, "leave"]}]
+)
+def test_visits_to_an_unstaffed_desk_are_unserved_once(follow_up):
+    journey = {
+        "journey": "Branch",
+        "arrivals": "4 per hour",
+        "needs": {"cash": {"share": 0.5, "start": "counter"}, "advice": {"share": 0.5, "start": "desk"}},
+        "staff": {"tellers": 3, "advisers": 3},
+        "touchpoints": {
+            "counter": {"served_by": "tellers", "service_time": "4 min", **follow_up},
+            "desk": {"served_by": "advisers", "service_time": "4 min"},
+        },
+    }
+    no_advisers = {"staff.advisers.count": 0}
+    options = {"No advisers": no_advisers, "Nobody": no_advisers | {"staff.tellers.count": 0}}
+    card = Scorecard(simulate_market(journey, options, 1, months=3, replications=1))
+    for option, share in zip(card.others, (0.5, 1), strict=True):
+        assert 1 - option.metrics["served_fraction"].mean == pytest.approx(share, abs=0.01)
+        if follow_up and share < 1:
+            assert option.metrics["never_served_fraction"].mean == pytest.approx(share, abs=0.01)

@@ -44,8 +44,9 @@ class CaseSummary(NamedTuple):
     step: str  # where the case is, or is going
     began: int
     contacts: int
-    has_failed: bool
-    due: int  # the tick at which it gets there, or 0 if it is there
+    has_failed: bool = False
+    due: int = 0  # the tick at which it gets there, or 0 if it is there
+    is_gone: bool = False  # whether the customer has left the bank
 
 
 @dataclass(frozen=True)

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import groupby
 
 import numpy as np
 
-from journeysim.branch.cases.contact_rows import CASE, Contact, join_contacts
+from journeysim.branch.cases.contact_rows import CASE, Contact, join_contacts, stack_contacts, unstack_visits
 from journeysim.branch.cases.day_report import CaseSummary
-from journeysim.branch.cases.follow_ups import CasePath, PendingContacts
+from journeysim.branch.cases.follow_ups import CasePath, PendingContacts, Stranded
 from journeysim.branch.engines.steps import NONE
-from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
+from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan, compile_map
 from journeysim.branch.sampling.arrivals import make_visit_ids
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
@@ -56,10 +55,10 @@ def hand_over(
     def convert(path: CasePath) -> CasePath:
         return path._replace(wait=path.wait._replace(case=ids[path.wait.case]))
 
-    for due, origin, part, is_open in giver.pop_contacts():
+    for due, origin, part in giver.pop_contacts():
         contacts = part.copy()
         contacts[CASE] = ids.convert(part[CASE])
-        receiver.add_from(max(due, day.number), origin, contacts, is_open=is_open)
+        receiver.add_from(max(due, day.number), origin, contacts)
     receiver.paths |= {ids[case]: convert(path) for case, path in giver.paths.items()}
     receiver.withdrawals += [each._replace(path=convert(each.path)) for each in giver.withdrawals]
     cases = giver.open_cases.summarise() if giver.open_cases else []
@@ -101,7 +100,7 @@ def set_backlog(
     for number, klass, pick in zip(numbers.tolist(), classes.tolist(), picks.tolist(), strict=True):
         segment, need = divmod(klass, len(plan.needs))
         person = customers[segment].item(int(pick * customers[segment].size))
-        cases.append(CaseSummary(ids[number], person, segment, plan.needs[need], step, today, 1, False, 0))
+        cases.append(CaseSummary(ids[number], person, segment, plan.needs[need], step, today, 1))
     _add_open_cases(calendar, plan, cases, day, streams)
 
 
@@ -112,26 +111,25 @@ def _add_open_cases(
     day: OpenDay,
     streams: RandomStreams,
 ) -> None:
-    """Have each case reach its step when it is due, but not before an open day."""
+    """Have the scheduler of an open day, which must be the next, take over some cases."""
     gap = day.number - calendar.close_gap(day.number)
-    files = {
-        name
-        for name, point in zip(plan.touchpoints, plan.touchpoint_plans, strict=True)
-        if point.without_customer
-    }
-    calendar.change_backlogs().added.update(
-        each.step for each in cases if each.step in files and not each.due
-    )
-
-    def find_day(case: CaseSummary) -> int:
-        return max(case.due // TICKS_PER_DAY + gap, day.number)
 
     def describe(case: CaseSummary) -> Contact[int]:
         who = case.person, case.segment, plan.needs.index(case.need), plan.touchpoint_numbers[case.step]
         history = case.case, case.began + gap, case.contacts + 1
         return Contact(*who, *history, delay_ratio=0, has_failed=case.has_failed, tick=NONE, low=0, high=0)
 
-    for due, group in groupby(sorted(cases, key=find_day), find_day):
-        rows = Contact(*join_contacts(list(map(describe, group))))
-        low, high = streams.words("handed over", DrawId.of(rows.case, 0, rows.case >> 42))
-        calendar.add_from(due, plan, np.array(rows._replace(low=low, high=high), np.int64), is_open=True)
+    if not cases:
+        return
+    rows = Contact(*join_contacts(list(map(describe, cases))))
+    low, high = streams.words("handed over", DrawId.of(rows.case, 0, rows.case >> 42))
+    visits = unstack_visits(stack_contacts(np.array(rows._replace(low=low, high=high), np.int64), day.number))
+    due, is_gone = zip(*((each.due, bool(each.is_gone)) for each in cases), strict=True)
+    calendar.incoming.append(Stranded(plan, visits, [None] * len(cases), due, is_gone))
+    is_file = {
+        name: point.without_customer
+        for name, point in zip(plan.touchpoints, plan.touchpoint_plans, strict=True)
+    }
+    calendar.change_backlogs().added.update(
+        each.step for each in cases if is_file[each.step] and not (each.due or each.is_gone)
+    )

@@ -139,7 +139,9 @@ typedef struct {
 } CaseContact;
 
 /* The serial number of a wait, and the fields of the named tuple. */
-typedef struct { int64_t serial, case_id, person, segment, need, step, began, contacts, has_failed, due; } CaseSummary;
+typedef struct {
+    int64_t serial, case_id, person, segment, need, step, began, contacts, has_failed, due, is_gone;
+} CaseSummary;
 
 enum LegKind { CONTACT_LEG, WORK_LEG, DELAY_LEG };
 

@@ -159,6 +159,11 @@ class BranchDemand:
         """Return whether the branch is permanently closed in the given month."""
         return self.closing_month is not None and month >= self.closing_month
 
+    def serves_appointments(self, month: int) -> bool:
+        """Return whether the branch has bookings in a month, and the staff for all of its touchpoints."""
+        visits = self.visits_by_month.get(month)
+        return visits is not None and bool(visits.booked_now.any()) and not visits.unserved.any()
+
     def takes_walk_ins(self, month: int) -> bool:
         """Return whether the branch has walk-ins under the option, and has not closed by the given month."""
         visits = self.total_visits

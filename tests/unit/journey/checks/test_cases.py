@@ -82,7 +82,7 @@ def test_follow_up_contact_counts_in_case_but_not_visit() -> None:
     assert compute_case_steps(journey)[:, 0].tolist() == [1, 0.75]
 
 
-def test_failed_before_resets_between_visits() -> None:
+def test_failed_before_lasts_from_visit_to_visit() -> None:
     again = to("end", when={"failed_before": True})
     points = {
         "first": point(
@@ -92,13 +92,17 @@ def test_failed_before_resets_between_visits() -> None:
     points["middle"] = point("line", to("first", 0.4, after="1 day"), to("first"))
     points["end"] = point("line")
     visits = compute_case_steps(read(branch(points)))[:, 0]
-    # F is the number of steps at first with no earlier failure, and M the number at middle. A share 0.6 of M
-    # returns to first within the same visit: M = 0.5 F + 0.5 × 0.6 M, and F = 1 + 0.25 F + 0.4 M.
-    middle = 0.5 / (1 - 0.3)
-    fresh = 1 / (1 - 0.25 - 0.4 * middle)
-    assert visits.tolist() == pytest.approx(
-        [fresh + 0.6 * middle * fresh, middle * fresh, 0.5 * 0.6 * middle * fresh]
-    )
+    # A case repeats first without any failure F = 1 + 0.25 F times, and 0.5 F cases fail there. Each of those
+    # then passes middle and first twice on average, and leaves by end.
+    fresh = 1 / (1 - 0.25)
+    assert visits.tolist() == pytest.approx([fresh + fresh, fresh, 0.5 * fresh])
+
+
+def test_failed_before_means_the_current_visit_if_a_case_would_otherwise_never_end() -> None:
+    again = to("first", after="1 day", when={"failed_before": True})
+    points = {"first": point("line", again, LEAVE, failure_rate=0.2, if_failed="first")}
+    # Each visit takes 1 / 0.8 steps, and a fifth of the visits lead to another.
+    assert compute_case_steps(read(branch(points)))[0, 0] == pytest.approx(1 / 0.8 / 0.8)
 
 
 def test_touchpoint_is_reachable_through_follow_up_contact() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from itertools import compress
@@ -11,7 +10,7 @@ from math import ceil, inf
 from journeysim.branch.cases.contact_rows import Contact
 from journeysim.branch.cases.day_report import ClosedCase, VisitKey
 from journeysim.branch.cases.delays import CONTACT_STREAM, DELAY_RATIO_SCALE
-from journeysim.branch.cases.follow_ups import CasePath, draw_time_share
+from journeysim.branch.cases.follow_ups import CasePath, Stranded, draw_time_share
 from journeysim.branch.cases.legs import DELAY, Leg, Wait
 from journeysim.branch.cases.out_of_hours import find_channel_opening
 from journeysim.branch.cases.reference.bank_side import BankSide
@@ -28,7 +27,7 @@ from journeysim.branch.cases.reference.today import Today
 from journeysim.branch.cases.reference.waits import Origins, Strand, WaitingCase
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
-from journeysim.branch.model.funnel import DEADLINE_ORIGIN
+from journeysim.branch.model.funnel import DEADLINE_ORIGIN, format_delay_name
 from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
@@ -87,20 +86,26 @@ class CustomerSide:
             self._plan_enquiry(case, now)
         self.bank.follow_rule(plan, Strand(case), departure.rule, 0, now)
 
-    def adopt(self, draws: Draws, paths: Sequence[CasePath | None]) -> None:
+    def adopt(self, stranded: Stranded, draws: Draws) -> None:
         """Take over cases from another branch, or from a contact at a touchpoint that no longer exists."""
         origins, names, visits = Origins(draws), draws.plan.touchpoints, draws.arrivals
         self.state.plans = dict.fromkeys(names, draws.plan) | self.state.plans
-        for row, (start, path) in enumerate(zip(visits.start.tolist(), paths, strict=True)):
+        for row, (start, path) in enumerate(zip(visits.start.tolist(), stranded.paths, strict=True)):
             reached = set() if path is None else set(compress(path.touchpoints, path.reached))
             case = self._open_case(origins, row, names[start] if path is None else path.last, reached, path)
             case.contacts -= 1  # this contact does not take place
             strand = Strand(case)
-            if path is not None:
+            if path is None:
+                strand.begin_leg(format_delay_name(case.origin, names[start]), DELAY, self.today.midnight)
+            else:
                 leg = Leg(*path.wait.legs[-1])
                 strand.begin_leg(leg.place, DELAY, case.began * TICKS_PER_DAY + leg.joined)
             self.bank.plan_deadline(case, self.today.number)
-            self.state.timers.set(self.today.midnight, ARRIVE, case, Call(strand, names[start], False))
+            timers, midnight = self.state.timers, self.today.midnight
+            timers.set(max(stranded.due[row], midnight), ARRIVE, case, Call(strand, names[start], False))
+            if stranded.is_gone[row]:
+                case.is_gone = True
+                timers.set(midnight, END, case, Ending(WITHDRAWN_NAME))
 
     def _open_case(
         self,

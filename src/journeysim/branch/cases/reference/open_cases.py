@@ -86,17 +86,19 @@ class OpenCases:
         return self.in_hand[step]
 
     def summarise(self) -> list[CaseSummary]:
-        """Describe the open waits of the bank's customers, in the order in which they began."""
+        """Describe the open waits, in the order in which they began."""
         calls = {call.strand: (call.touchpoint, 0) for call in self.due}
         for tick, kind, _, _, call in self.timers.heap:
             if isinstance(call, Call):
                 calls[call.strand] = call.touchpoint, tick if kind == ARRIVE else 0
         summaries = []
-        for case in (case for case in self.cases.values() if not case.is_gone):
+        for case in self.cases.values():
             main = case.strands[0]
             step, due = calls.get(main) or (main.task.touchpoint if main.task else case.origin, 0)
             who = case.number, case.person, case.segment, case.need
-            summaries.append(CaseSummary(*who, step, case.began, case.contacts, case.has_failed, due))
+            summaries.append(
+                CaseSummary(*who, step, case.began, case.contacts, case.has_failed, due, case.is_gone)
+            )
         return summaries
 
     def rename(self, names: NewNames) -> None:
