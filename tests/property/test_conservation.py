@@ -31,7 +31,7 @@ class Month(NamedTuple):
 
 
 def count_open_cases(branch):
-    pending = branch._get_pending()
+    pending = branch.ongoing.pending
     waiting = pending.open_cases.count_cases() if pending.open_cases else 0
     return waiting + len(pending.paths) + len(pending.withdrawals)
 

@@ -332,7 +332,7 @@ def apply_bank_choices(option: OptionState, moves: BankMoves, month: int, stream
     is_new[newcomers] = True
     for branch in (source for sources in option.visit_sources for source in sources):
         if isinstance(branch, SimulatedBranch):
-            branch.drop_pending(is_new)
+            branch.ongoing.drop_people(is_new)
     draw_id = DrawId.of(newcomers, 0, np.full(newcomers.size, month + 1))
     join_bank(state, switchers, moves.destination[voluntary])
     join_bank(
