@@ -95,6 +95,15 @@ def test_open_cases_follow_a_closure_a_rename_and_the_options_backlog(seed):
     )
     backlog = "backlog_mean", 0
     assert cleared[backlog] < today[backlog] < piled_up[backlog]
+    earned = {
+        name: sum(
+            branch.cases[month].value
+            for branch in each.option_state.get_our_branches()
+            for month in branch.cases
+        )
+        for name, each in projections.items()
+    }
+    assert earned["Piled up"] < earned["Today"] + 100 * (40 - 12) / 3
     # Other names draw other service times, but for the same customers.
     assert renamed[backlog] == pytest.approx(today[backlog], rel=0.2)
     assert months["Renamed"][1].ended == pytest.approx(months["Today"][1].ended, rel=0.12)

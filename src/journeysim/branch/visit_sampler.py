@@ -185,7 +185,7 @@ class VisitSampler:
         log, factor = journey.arrivals.recorded, np.atleast_2d(self.demand_factor)[0]
         if market is not None:
             potential = market.catchment.draw_potential_visits(plan, batch, streams, market.cache)
-            parts = [market.customers.select_arrivals(potential, streams)]
+            parts = [market.customers.select_arrivals(potential, streams, market.guests)]
             for number, guests in enumerate(market.guests, 1):
                 candidates = guests.catchment.draw_candidates(plan, batch, streams, market.cache)
                 parts.append(self._select_visits(plan, candidates, guests, number))

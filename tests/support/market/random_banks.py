@@ -78,7 +78,6 @@ def draw_bank(seed, names):
         "Today": {},
         "Shut": {
             "branches.A.arrivals": {"per_hour": 1, "volume_factor": 0},
-            "branches.A.touchpoints.check.starting_backlog": 0,
         },
         "Shut later": {f"branches.B.hours.{closing}": "closed"},
         "Cleared": {"branches.A.touchpoints.check.starting_backlog": 2},

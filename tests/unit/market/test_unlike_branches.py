@@ -302,3 +302,53 @@ def test_visits_to_an_unstaffed_desk_are_unserved_once(follow_up):
         assert 1 - option.metrics["served_fraction"].mean == pytest.approx(share, abs=0.01)
         if follow_up and share < 1:
             assert option.metrics["never_served_fraction"].mean == pytest.approx(share, abs=0.01)
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.parametrize(("taken", "rebooked"), [(0.4, 0.8 * 8), (0.9, 2)])
+def test_customers_of_a_closed_branch_book_the_free_slots_of_the_next(taken, rebooked):
+    journey = build_counter(1, per_hour=1)
+    booking = {"per_hour": 1, "appointments": {"per_day": 20, "taken": taken, "no_show": 0}}
+    result = simulate_market(
+        journey | {"arrivals": booking},
+        {"Shut": {"branches.A.arrivals": {"per_hour": 1, "volume_factor": 0}}},
+        1,
+        months=3,
+        market={"branches": {"A": {"customers": 500}, "B": {"customers": 500}}},
+        replications=2,
+        parameter_sampling="central",
+    )
+    before, after = (each.by("branch")["B"]["visits_per_day"].mean for each in result.options)
+    assert after - before == pytest.approx(0.8 * 8 + rebooked, abs=1.2)
+    assert Scorecard(result).others[0].metrics["served_fraction"].mean == pytest.approx(
+        after / (2 * before), abs=0.03
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+@pytest.mark.rough_npv
+def test_a_case_that_moves_is_listed_once_and_one_that_cannot_move_is_named():
+    sign = {"service_time": "5 min", "served_by": "tellers", "next": [{"to": "leave", "outcome": "signed"}]}
+    loans = build_counter(1, per_hour=0.5, next=[{"to": "sign", "after": "30 days"}])
+    loans = changed(loans, {"touchpoints.sign": sign, "outcomes": {"signed": {"kind": "success"}}})
+    branches = {name: {"customers": 100} for name in "AB"}
+    result = simulate_market(
+        loans,
+        {"Shut": {"branches.A.hours.2027-02-01..2035-12-31": "closed"}},
+        1,
+        months=4,
+        market={"branches": branches},
+        replications=1,
+        parameter_sampling="central",
+    )
+    cases = result.cases.filter(option="Shut")
+    assert cases.filter(outcome="signed")["duration_min"].min() > 29 * 24 * 60
+    assert cases.filter(branch="A")["outcome"].null_count() == 0
+    branches["B"]["journey"] = build_counter(1, per_hour=0.5)
+    shut = {"Shut": {"branches.A.arrivals.volume_factor": 0}}
+    result = simulate_market(
+        loans, shut, 1, months=1, market={"branches": branches}, replications=1, npv=True
+    )
+    assert "their open cases are lost" in " ".join(str(result).split())

@@ -115,6 +115,13 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         ),
         priority=Priority("unseen", 40),
     ),
+    "cases_stranded": Phrase(
+        gettext_noop(
+            "{option} closes a branch with needs or outcomes that the next branch's map lacks, so their open "
+            "cases are lost; add those to its map, or add their value by hand"
+        ),
+        priority=Priority("unsound", 190),
+    ),
     "files_dropped": Phrase(
         gettext_noop(
             "{option} removes a step with files: they count as done on the first day, but not as a fall in "

@@ -13,15 +13,17 @@ from journeysim.branch.cases.follow_ups import CasePath, PendingContacts, Strand
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.branch.sampling.arrivals import make_visit_ids
+from journeysim.branch.sampling.arrivals import (
+    BACKLOG_ID_BASE,
+    MOVED_ID_BASE,
+    is_added_to_backlog,
+    make_visit_ids,
+)
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.journey.expected.routes import compute_case_steps
 from journeysim.journey.expected.workload import compute_arrival_mix
 from journeysim.journey.schema.model import Journey
 from journeysim.utils.units import IntArray
-
-_FOREIGN_ID_BASE = 1 << 41
-"""A bit that the id of no first visit has, and so none of a branch's own cases."""
 
 
 @dataclass
@@ -29,13 +31,14 @@ class NewIds:
     """The ids that some foreign cases get at a branch, where their own may be taken."""
 
     calendar: PendingContacts
-    _ids: dict[int, int] = field(default_factory=dict)
+    by_former: dict[int, int] = field(default_factory=dict)
 
     def __getitem__(self, case: int) -> int:
-        if case not in self._ids:
+        if case not in self.by_former:
             self.calendar.foreign_cases += 1
-            self._ids[case] = case >> 42 << 42 | _FOREIGN_ID_BASE | self.calendar.foreign_cases
-        return self._ids[case]
+            base = BACKLOG_ID_BASE if is_added_to_backlog(np.array(case)) else MOVED_ID_BASE
+            self.by_former[case] = case >> 42 << 42 | base | self.calendar.foreign_cases
+        return self.by_former[case]
 
     def convert(self, cases: IntArray) -> IntArray:
         """Return the new ids of several cases."""
@@ -96,7 +99,7 @@ def set_backlog(
     address = DrawId.of(serial, 0, np.full_like(serial, day.number))
     kinds, picks = (streams.uniforms(f"backlog/{each}\0{step}", address) for each in ("class", "person"))
     classes = np.cumsum(weights).searchsorted(kinds * weights.sum())
-    numbers = make_visit_ids(address.day_number, serial)
+    numbers = make_visit_ids(address.day_number, BACKLOG_ID_BASE | serial)
     for number, klass, pick in zip(numbers.tolist(), classes.tolist(), picks.tolist(), strict=True):
         segment, need = divmod(klass, len(plan.needs))
         person = customers[segment].item(int(pick * customers[segment].size))

@@ -1,7 +1,7 @@
 """Simulation of consecutive days as one period, so that queues carry over at midnight.
 
 A visit belongs to the day on which it began, and its steps are timed in ticks after that day's midnight.
-Maps with follow-ups are simulated day by day instead; see `overnight`.
+Maps with follow-ups are simulated day by day instead; see `branch.overnight`.
 """
 
 from __future__ import annotations

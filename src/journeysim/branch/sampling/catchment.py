@@ -23,6 +23,7 @@ from journeysim.branch.sampling.arrivals import (
     count_row_copies,
     draw_scheduled_arrivals,
     generate_candidates,
+    is_booked_visit,
     replay_candidates,
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
@@ -208,11 +209,16 @@ class BranchCustomers:
 
     catchment: Catchment  # everybody who lives nearby
     is_customer: BoolArray  # shape (people in the market,), true for customers of the branch's bank
+    # If they come from a closed branch, shape (segments,): the appointments that they would want if all
+    # residents were customers, as a multiple of the other branch's usual bookings. None if they want none.
+    bookings: FloatArray | None = None
 
-    def select_arrivals(self, potential: PotentialVisits, streams: RandomStreams) -> ArrivalArrays:
+    def select_arrivals(
+        self, potential: PotentialVisits, streams: RandomStreams, guests: Sequence[BranchCustomers] = ()
+    ) -> ArrivalArrays:
         """Filter the visits of local residents down to those by the branch's current customers.
 
-        The visits are ordered by day and time.
+        The customers of closed branches take the slots that remain. The visits are ordered by day and time.
         """
         all_arrivals, person = potential.arrivals, potential.arrivals.person.copy()
         if (least := potential.least_customers).size:
@@ -221,6 +227,16 @@ class BranchCustomers:
             person[taken] = self._draw_bookers(
                 all_arrivals.segment[taken], all_arrivals.draw_id[taken], streams
             )
+            for others in guests:
+                if others.bookings is None:
+                    continue
+                segment, is_slot = (
+                    all_arrivals.segment[: least.size],
+                    is_booked_visit(all_arrivals.case[: least.size]),
+                )
+                before, customers = customers, customers + others._customer_share * others.bookings
+                taken = np.flatnonzero(is_slot & (least >= before[segment]) & (least < customers[segment]))
+                person[taken] = others._draw_bookers(segment[taken], all_arrivals.draw_id[taken], streams)
         selected = compiled.find_customers(potential.sort_order, person, self.is_customer)
         return replace(all_arrivals, person=person)[selected]
 

@@ -116,8 +116,10 @@ class BankDemand:
         for month, expected in demand.visits_by_month.items():
             visits = expected.without_later_visits()
             if (receiver := self._receivers[month].get(number)) is not None:
-                admitted = self.branches[receiver].compute_admitted_share(month) if meets_receiver else 1.0
-                visits = visits.beside_another_branch(demand.reschedule_share * admitted)
+                other = self.branches[receiver]
+                admitted = other.compute_admitted_share(month) if meets_receiver else 1.0
+                free_slots = other.count_free_slots(other.visits_by_month[month])
+                visits = visits.beside_another_branch(demand.reschedule_share * admitted, free_slots)
             by_month.append(visits)
         return by_month
 

@@ -67,13 +67,13 @@ class OngoingCases:
 
     def take_over(
         self, closed: OngoingCases, journey: Journey, is_gone: BoolArray, day: OpenDay, streams: RandomStreams
-    ) -> None:
-        """Continue a closed branch's cases from an open day, on which this branch has the given map.
+    ) -> dict[int, int]:
+        """Continue a closed branch's cases from an open day with the given map, and return their new ids.
 
         ``is_gone``, shape (people,), marks those who are not our customers.
         """
         if closed.memory is None or closed.journey is None:
-            return
+            return {}
         self.follow_map(journey)
         plan = compile_map(closed.journey)
         plan = closed.follow_map(journey).rename_plan(plan)
@@ -85,3 +85,4 @@ class OngoingCases:
         self.judged_early = self.judged_early.join(judged._replace(case=ids.convert(judged.case)))
         self.undone = np.append(self.undone, ids.convert(closed.undone))
         closed.memory, closed.judged_early, closed.undone = None, EarlyJudgements(), closed.undone[:0]
+        return ids.by_former

@@ -10,6 +10,7 @@ from itertools import chain, takewhile
 
 import numpy as np
 
+from journeysim.branch.demand.appointments import compile_plan_with_bookings
 from journeysim.branch.demand.channel_users import count_unmoved_users
 from journeysim.branch.demand.demand_shift import (
     ExpectedVisits,
@@ -188,8 +189,15 @@ class BranchDemand:
     def compute_admitted_share(self, month: int) -> FloatArray:
         """Return the share of those who want to walk in during a month who do so at some time."""
         visits = self.visits_by_month[month]
-        wanted = visits.wanted_walk_ins
-        return np.divide(visits.walk_ins + visits.moved, wanted, out=np.zeros_like(wanted), where=wanted > 0)
+        wanted, admitted = visits.wanted_walk_ins, visits.walk_ins + visits.moved
+        overall = admitted.sum() / (wanted.sum() or 1.0)  # for a segment that the branch lacks
+        return np.divide(admitted, wanted, out=np.full_like(wanted, overall), where=wanted > 0)
+
+    def count_free_slots(self, visits: ExpectedVisits) -> FloatArray:
+        """Return the further appointments that could be attended beside some of the branch's visits."""
+        days = [day for _, day in self.months[0].days]
+        rule = compile_plan_with_bookings(self.baseline.journey, self.branch.journey, days).appointments
+        return visits.booked_now * (1 / rule.taken - 1 if rule and rule.has_slots and rule.taken else 0.0)
 
     def compare_days(self, days: Iterable[date], *, is_temporary: bool = False) -> ExpectedVisits:
         """Compare the visits on some dates with the baseline's. See `ExpectedVisits.between`."""

@@ -90,6 +90,10 @@ LINE = {
     "touchpoints": {"call": {"served_by": "agents", "service_time": {"exponential": {"mean": "24 min"}}}},
 }
 SHIFTS = {"staff.agents": {"count": {"00:00": 1, "03:00": 2, "12:00": 3}}}
+URGENT = {
+    "segments": {"urgent": {"share": 0.3, "priority": 1}, "rest": {"share": 0.7, "priority": 2}},
+    "queues": {"call": {"discipline": "priority"}},
+}
 
 
 def call_again(after, probability=1e-9):
@@ -102,6 +106,15 @@ def test_a_delay_that_nobody_takes_leaves_the_waits_after_midnight_as_they_are(a
     plain, delayed = (simulate(changed(LINE, changes | each)).steps for each in ({}, call_again(after)))
     assert plain.filter(pl.col("started_min") > 1440 + 30).height > 3
     assert_frame_equal(*(each.select("visit_id", "started_min", "outcome") for each in (plain, delayed)))
+
+
+def test_urgent_callers_after_midnight_still_get_ahead_of_those_who_were_waiting():
+    plain, delayed = (
+        simulate(changed(LINE, URGENT | each)).steps.filter(segment="urgent")
+        for each in ({}, call_again("1 day"))
+    )
+    wait = (pl.col("started_min") - pl.col("joined_min")).mean()
+    assert delayed.select(wait).item() == pytest.approx(plain.select(wait).item(), rel=0.02)
 
 
 APP = {
@@ -160,7 +173,7 @@ def test_a_contact_goes_on_at_night_to_a_channel_that_is_open_too():
         changed(
             LINE, SHIFTS | call_again("1 hour", 0.1) | {"segments": {"all": {"share": 1, "patience": "3 h"}}}
         ),
-        changed(LINE, call_again("1 day", 0.05) | {"hours": {"mon-tue": "00:00-24:00"}}),
+        changed(LINE, URGENT | call_again("1 day", 0.05) | {"hours": {"mon-tue": "00:00-24:00"}}),
         changed(APP, ALL_DAY | {"hours": {"mon-fri": "09:00-12:00, 14:00-17:00"}}),
         changed(
             APP,

@@ -201,15 +201,6 @@ class DayLookups(QueueLookups):
             return False
         return today.close_min == tomorrow.open_min + MINUTES_PER_DAY
 
-    @cached_property
-    def empties_at_midnight(self) -> bool:
-        """Whether the queues of a branch that is open overnight are reset between simulated days.
-
-        This happens in maps with contacts on later days, whose days are simulated separately.
-        """
-        rules = (rule for touchpoint in self.touchpoints.values() for rule in touchpoint.rules)
-        return any(rule.after is not None for rule in rules) and any(map(self.goes_on, self.open_dates))
-
     def per_hour_on(self, day: date) -> StepFunction:
         """Return a date's hourly arrival rate as a step function, or an empty one if closed.
 

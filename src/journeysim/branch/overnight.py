@@ -1,21 +1,23 @@
 """Queues that carry over midnight in a map with follow-ups, whose days must be simulated one by one.
 
 A day's customers are followed to their end, under the next day's roster. The servers whom they keep busy
-after midnight are then missing from the next day, so those who wait at midnight are served before any
-newcomer. `continuous_days` needs no such rule.
+after midnight are then missing from the next day. Where newcomers can get ahead of those customers, the
+two days are first simulated together, to see when that is. `continuous_days` needs none of this.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_right
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import cast
 
 import numpy as np
 
+from journeysim.branch.cases.follow_ups import BusySpan, NightWork, PendingContacts
+from journeysim.branch.day_engine import Engine, EngineDay
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.day_plan import (
     TICKS_PER_DAY,
@@ -26,17 +28,43 @@ from journeysim.branch.model.day_plan import (
     plan_day,
 )
 from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.journey.schema.model import Journey
+from journeysim.utils.identity_key import cache_by_identity
 from journeysim.utils.units import NEVER
 
-BusySpan = tuple[int, int, int]
-"""A first tick, an end, and the number of the server who is busy in between."""
-NightWork = Mapping[str, Sequence[BusySpan]]
-"""By staff group, the work that a day inherits from the customers of earlier days."""
+
+@dataclass
+class Nights:
+    """Passes the work that is left at midnight from each day of a branch to the next."""
+
+    journey: Journey
+    calendar: PendingContacts  # which keeps that work between months
+    engine: Engine
+    _yesterday: tuple[EngineDay, NightWork] | None = None  # with what it had inherited
+    _rosters: Draws | None = None  # today's draws with the full rosters, if they were changed
+
+    def begin(self, day: OpenDay, draws: Draws) -> Draws:
+        """Return the draws with which to simulate a day."""
+        self._rosters = draws if draws.plan.is_open_overnight or self.calendar.night_work else None
+        if self._rosters is None:
+            return draws
+        if self._yesterday and (work := _interleave(*self._yesterday, draws, self.engine)) is not None:
+            self.calendar.night_work = work
+        return _staff_through_night(self.journey, day, draws, self.calendar.night_work)
+
+    def end(self, day: EngineDay) -> EngineDay:
+        """Note what a day leaves to the next, and return it with its full rosters."""
+        if self._rosters is None:
+            return day
+        plan, inherited = day.draws.plan, self.calendar.night_work
+        self._yesterday = (day, inherited) if plan.is_open_overnight else None
+        self.calendar.night_work = _list_night_work(plan, day.steps, inherited)
+        return day._replace(draws=replace(day.draws, capacity=self._rosters.capacity))
 
 
-def staff_through_night(journey: Journey, day: OpenDay, draws: Draws, inherited: NightWork) -> Draws:
+def _staff_through_night(journey: Journey, day: OpenDay, draws: Draws, inherited: NightWork) -> Draws:
     """Return one day's draws without the servers who are still busy, and with the staff after midnight."""
     plan, today = draws.plan, cast(Sequence[ServerSchedule], draws.capacity[0])
     spans = [inherited.get(group, ()) for group in plan.groups]
@@ -54,7 +82,34 @@ def staff_through_night(journey: Journey, day: OpenDay, draws: Draws, inherited:
     return replace(draws, capacity=(tuple(schedules),))
 
 
-def list_night_work(plan: BranchPlan, steps: StepArrays, inherited: NightWork) -> NightWork:
+def _interleave(yesterday: EngineDay, inherited: NightWork, draws: Draws, engine: Engine) -> NightWork | None:
+    """Return the night work of a day whose last customers compete with the next day's, given its draws.
+
+    The result is None if they are certain to be served first.
+    """
+    before, steps = yesterday.draws, yesterday.steps
+    plan = before.plan
+    keeps_order = (
+        len(plan.queues) == steps.step.max(initial=1) == 1 and plan.queue_plans[0].discipline == "fifo"
+    )
+    if keeps_order or plan.population or not (steps.started > plan.day.closes).any():
+        return None
+    sizes = before.arrivals.tick.size, draws.arrivals.tick.size
+    midnight = np.repeat([0, TICKS_PER_DAY], sizes)
+    both = ArrivalArrays.together([before.arrivals, draws.arrivals])
+    both = replace(both, tick=both.tick + midnight, order=np.arange(midnight.size))
+    two_days = _add_a_day(plan)
+    steps = engine(two_days, replace(before, plan=two_days, arrivals=both, midnight=midnight))
+    return _list_night_work(plan, steps[steps.visit < sizes[0]], inherited)
+
+
+@cache_by_identity(maxsize=64)
+def _add_a_day(plan: BranchPlan) -> BranchPlan:
+    day = replace(plan.day, closes=plan.day.closes + TICKS_PER_DAY, ticket_limits=2 * plan.day.ticket_limits)
+    return replace(plan, day=day)
+
+
+def _list_night_work(plan: BranchPlan, steps: StepArrays, inherited: NightWork) -> NightWork:
     """Return the work that a day leaves to the next, which is none if the branch closes in between."""
     if not plan.is_open_overnight:
         return {}
