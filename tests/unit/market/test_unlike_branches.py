@@ -347,6 +347,9 @@ def test_a_case_that_moves_is_listed_once_and_one_that_cannot_move_is_named():
     assert cases.filter(outcome="signed")["duration_min"].min() > 29 * 24 * 60
     assert cases.filter(branch="A")["outcome"].null_count() == 0
     branches["B"]["journey"] = build_counter(1, per_hour=0.5)
+    deadline = {"after": "90 days", "outcome": "signed"}
+    loans["needs"] = {"loan": {"share": 1, "start": "sign", "deadline": deadline}}
+    loans = changed(loans, {"touchpoints.sign.next": [{"to": "counter", "probability": 0.5}, *sign["next"]]})
     shut = {"Shut": {"branches.A.arrivals.volume_factor": 0}}
     result = simulate_market(
         loans, shut, 1, months=1, market={"branches": branches}, replications=1, npv=True

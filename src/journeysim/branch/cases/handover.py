@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 import numpy as np
@@ -46,9 +46,14 @@ class NewIds:
 
 
 def hand_over(
-    giver: PendingContacts, plan: BranchPlan, ids: NewIds, day: OpenDay, streams: RandomStreams
+    giver: PendingContacts,
+    plan: BranchPlan,
+    needs: Collection[str],
+    ids: NewIds,
+    day: OpenDay,
+    streams: RandomStreams,
 ) -> None:
-    """Move all open cases to the calendar of ``ids``, from one of its open days onwards.
+    """Move the open cases of the receiver's ``needs`` to the calendar of ``ids``, from an open day onwards.
 
     ``plan`` is the giver's latest, and must have the receiver's names. Delays run on, but a step that a file
     was in begins again, and its customer's patience and enquiries are forgotten until the next wait.
@@ -65,7 +70,7 @@ def hand_over(
     receiver.paths |= {ids[case]: convert(path) for case, path in giver.paths.items()}
     receiver.withdrawals += [each._replace(path=convert(each.path)) for each in giver.withdrawals]
     cases = giver.open_cases.summarise() if giver.open_cases else []
-    known = (each for each in cases if each.need in plan.needs and each.step in plan.touchpoints)
+    known = (each for each in cases if each.need in needs and each.step in plan.touchpoints)
     _add_open_cases(receiver, plan, [each._replace(case=ids[each.case]) for each in known], day, streams)
     giver.paths, giver.withdrawals, giver.open_cases = {}, [], None
 

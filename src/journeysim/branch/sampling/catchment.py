@@ -230,10 +230,8 @@ class BranchCustomers:
             for others in guests:
                 if others.bookings is None:
                     continue
-                segment, is_slot = (
-                    all_arrivals.segment[: least.size],
-                    is_booked_visit(all_arrivals.case[: least.size]),
-                )
+                segment = all_arrivals.segment[: least.size]
+                is_slot = is_booked_visit(all_arrivals.case[: least.size])
                 before, customers = customers, customers + others._customer_share * others.bookings
                 taken = np.flatnonzero(is_slot & (least >= before[segment]) & (least < customers[segment]))
                 person[taken] = others._draw_bookers(segment[taken], all_arrivals.draw_id[taken], streams)

@@ -80,7 +80,7 @@ class OngoingCases:
         if closed.pending.open_cases is not None:
             closed.pending.open_cases.drop_people(is_gone)
         ids, judged = NewIds(self.pending), closed.judged_early
-        hand_over(closed.pending, plan, ids, day, streams)
+        hand_over(closed.pending, plan, journey.needs, ids, day, streams)
         self.memory = (self.memory or CaseMemory(closed.memory.skipped)).take_over(closed.memory, ids.convert)
         self.judged_early = self.judged_early.join(judged._replace(case=ids.convert(judged.case)))
         self.undone = np.append(self.undone, ids.convert(closed.undone))
