@@ -21,7 +21,7 @@ def steps_by_hand(
 ) -> dict[str, float]:
     """Compute expected steps by propagating one customer's probability mass until almost none remains.
 
-    With ``contacts``, a later contact of the case begins as a visit without failures so far.
+    With ``contacts``, it follows the case to its later contacts, which keep its failures.
     """
     inside = {(start or data["needs"][need]["start"], False): 1.0}
     steps = dict.fromkeys(data["touchpoints"], 0.0)
@@ -46,7 +46,7 @@ def steps_by_hand(
                     taken = left * rule.get("probability", 1)
                     to = rule["to"] if isinstance(rule["to"], dict) else {rule["to"]: 1}
                     for target, share in to.items():
-                        state = (target, failed and "after" not in rule)
+                        state = (target, failed)
                         if contacts or "after" not in rule:
                             ways[state] = ways.get(state, 0) + taken * share
                     left -= taken

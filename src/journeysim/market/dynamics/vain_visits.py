@@ -1,7 +1,8 @@
 """The visits of customers who have not yet learnt that an option leaves their touchpoint unstaffed.
 
 These visits are simulated for what they do to the customer. However, `ExpectedVisits` already counts
-everybody who wants such a touchpoint, whether they know or not, so the totals of visits leave them out.
+those who want such a touchpoint and do not come at another time or branch, whether they know or not. The
+totals of visits therefore leave out that share of them.
 """
 
 from __future__ import annotations
@@ -18,14 +19,15 @@ from journeysim.utils.units import to_ticks
 
 
 def sum_vain_visits(
-    batch: SimulatedDays, baseline: Journey, option: Journey, target_wait_min: float
+    batch: SimulatedDays, baseline: Journey, option: Journey, lost_share: float, target_wait_min: float
 ) -> BranchTotals | None:
-    """Return the totals of the visits that went unserved for lack of the baseline's staff, if any can."""
+    """Return the totals of a share of the visits that failed for lack of the baseline's staff, if any can."""
     if not (unstaffed := find_unstaffed_touchpoints(baseline, option, batch.days[0].date)):
         return None
     outcome = batch.needs.visit_outcome
     avoids = mask_visits_avoiding(batch.plan, batch.arrivals, batch.draws.streams, unstaffed)
-    is_vain = ~avoids & (outcome != StepOutcome.SERVED)
+    is_lost = batch.draws.streams.uniforms("arrivals/lost", batch.arrivals.draw_id) < lost_share
+    is_vain = ~avoids & (outcome != StepOutcome.SERVED) & is_lost
     steps = batch.steps[is_vain[batch.steps.visit]]
     return sum_days(batch.plan, batch.arrivals, steps, outcome, len(batch.days), to_ticks(target_wait_min))
 

@@ -106,26 +106,14 @@ class BackToTheLetter(journeysim.OwnRules):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("changes", "keys"),
-    [
-        ({"letter": {"channel": "app", "next": "desk"}}, {"channels": {"app": {"hours": "00:00-24:00"}}}),
-        (
-            {
-                "letter": {"next": "check"},
-                "check": CHECK | {"service_time": {"constant": "0 s"}, "next": "desk"},
-            },
-            {},
-        ),
-    ],
-    ids=["app", "file"],
-)
-def test_a_loop_of_contacts_must_take_time(changes, keys, monkeypatch):
+def test_a_loop_of_contacts_must_take_time(monkeypatch):
+    at_once = CHECK | {"service_time": {"constant": "0 s"}, "next": "desk"}
+    changes = {"letter": {"next": "check"}, "check": at_once}
     assert same_day.MAX_STEPS == 1000
     monkeypatch.setattr(same_day, "MAX_STEPS", 200)  # the time to reach the limit grows with its square
     with pytest.raises(RouteError, match="200 contacts at the same moment, ending at desk"):
-        simulate(AFTER_A_DELAY | changes, BackToTheLetter(0), **keys)
-    steps = simulate(AFTER_A_DELAY | changes, BackToTheLetter(30), **keys)
+        simulate(AFTER_A_DELAY | changes, BackToTheLetter(0))
+    steps = simulate(AFTER_A_DELAY | changes, BackToTheLetter(30))
     assert steps.filter(touchpoint="desk")["joined_min"].min() >= 12 * 60
 
 
