@@ -225,13 +225,60 @@ def test_each_person_costs_a_salary_whatever_the_holidays(roster, hours, setting
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_a_salary_is_the_same_as_its_wage_in_every_option(seed):
+def test_a_salary_pays_its_wage_for_longer_hours_and_stays_whole_for_shorter_ones(seed):
     luck = random.Random(seed)
     staff, (usual, *others) = draw_staff(luck), luck.sample(EVER_LONGER[2:], 3)
     changes = [{"hours.mon-fri": hours} for hours in others]
     wage = load(make_salaried_map(staff, usual)).baseline_option.journey.staff["tellers"].cost_per_hour
     hourly = list_weekly_wages(make_map(staff | {"cost_per_hour": wage}, usual), *changes)
-    assert list_weekly_wages(make_salaried_map(staff, usual), *changes) == hourly
+    whole = [max(each, hourly[0]) for each in hourly]
+    assert list_weekly_wages(make_salaried_map(staff, usual), *changes) == pytest.approx(whole, abs=0.01)
+
+
+@pytest.mark.parametrize("roster", [{"count": 2}, {"shifts": {"day": WITH_BREAK}}, CONTRACTS | {"count": 3}])
+def test_closing_saves_nothing_on_salaries(roster):
+    changes = [
+        {"hours.mon-fri": "09:00-15:00"},
+        {"hours.mon": "closed"},
+        {"hours.thu": "closed", "hours.sat": SHORT_DAY},
+        {"hours.2027-02-05..2027-02-23": "closed"},
+        {"day_types.holiday": ["2027-01-04", "2027-01-13", "2027-12-31"]},
+    ]
+    journey = make_salaried_map(roster, {"mon-fri": SHORT_DAY, "holiday": "closed"})
+    today, *others = count_salaries(load(journey, *changes, start_date="2027-01-04"))
+    assert others == [today] * len(changes)
+
+
+def test_with_shorter_hours_a_person_still_costs_a_salary():
+    changes = ({"hours.mon-fri": "09:00-12:00", "staff.tellers.count": n} for n in (1, 3))
+    assert count_salaries(load(make_salaried_map({"count": 2}), *changes)) == [2, 1, 3]
+
+
+@pytest.mark.parametrize(
+    "hours", [{"hours.mon-fri": "09:00-12:00"}, {"hours.mon": "closed", "hours.wed": "closed"}]
+)
+@pytest.mark.parametrize("until", ["2027-02-01", "2027-03-10"])
+def test_closing_for_a_period_saves_nothing_on_salaries(hours, until):
+    options = {"Today": {}, "Less": {"set": hours, "period": {"from": "2027-02-01", "until": until}}}
+    scenario = load(make_salaried_map({"count": 2}), market={"customers": 300}, options=options)
+    days = [DAYS[0] + timedelta(days=number) for number in range(91)]
+    today, less = (
+        sum(sum(compute_daily_staff_cost(option.our_branches[0].on(day), day).values()) for day in days)
+        for option in scenario.options
+    )
+    assert less == pytest.approx(today)
+
+
+@pytest.mark.slow
+def test_the_answer_gives_the_freed_hours_without_a_price():
+    journey = make_salaried_map({"count": 3}, ALL_DAY)
+    result = journeysim.run(load(journey, {"hours.mon-fri": SHORT_DAY}, replications=2), jobs=1, steps=False)
+    card = Scorecard(result)
+    assert card.compute_running_cost(card.others[0]) == pytest.approx(0, abs=1)
+    assert card.is_cost_entered(card.others[0])
+    text = " ".join(str(result).split())
+    assert "frees 783 hours a year" in text
+    assert "not paid while" not in text
 
 
 @pytest.mark.parametrize(
@@ -256,7 +303,7 @@ def test_the_baseline_decides_what_a_salary_buys():
     journey = make_salaried_map({"count": 1})
     scenario = load(journey, longer, longer | new_group, longer | doubled)
     assert count_salaries(scenario) == pytest.approx([1, 8 / 7, 16 / 7, 16 / 7], abs=1e-4)
-    assert count_salaries(load(journey, longer, baseline="Option 0")) == [7 / 8, 1]
+    assert count_salaries(load(journey, longer, baseline="Option 0")) == [1, 1]
     assert count_salaries(load(journey, set=longer)) == [1]
 
 

@@ -227,6 +227,10 @@ def test_cost_per_success_and_results_by_segment_and_outcome():
     segments = {"new": {"share": 0.4}, "known": {"share": 0.6}}
     records = replicate(describe(60, steps, staff=staff, segments=segments))
     assert_metric(records, ("need", "claim", "cost_per_success"), (3 + 8 + 25) / 0.8)
+    for record in records:  # the only need bears all wages
+        daily = sum(record.metrics["all", "", f"{kind}_cost_per_day"] for kind in ("staff", "step"))
+        full_cost = daily / record.metrics["all", "", "successes_per_day"]
+        assert record.metrics["need", "claim", "full_cost_per_success"] == pytest.approx(full_cost, rel=0.02)
     assert_metric(records, ("need", "claim", "staff_min_per_case"), 42)
     assert_metric(records, ("need_step", "claim: check", "work_cost_per_day"), 60 * 25)
     assert_metric(records, ("segment", "new", "success_fraction"), 0.5, 0.05)

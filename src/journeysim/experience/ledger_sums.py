@@ -14,7 +14,7 @@ from journeysim.branch.batches import SimulatedDays
 from journeysim.branch.cases.legs import DELAY
 from journeysim.branch.cases.totals import MICRO
 from journeysim.branch.engines.steps import NONE
-from journeysim.branch.metrics import Metric, merge_names
+from journeysim.branch.metrics import BranchTotals, Metric, compute_idle_cost_per_tick, merge_names
 from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.funnel import Place, format_exit_name
 from journeysim.experience.ledger import build_ledger
@@ -37,6 +37,7 @@ class _Cell(NamedTuple):
     place: Place
     segment: str
     outcome: str  # empty where the case goes on
+    group: str  # empty where no staff work
 
 
 class _BacklogDay(NamedTuple):
@@ -78,8 +79,18 @@ class LedgerTotals:
             pooled[get_name(cell)] = pooled.get(get_name(cell), nothing) + self.sums[cell]
         return ((name, sums.tolist()) for name, sums in pooled.items())
 
-    def iter_metrics(self, days: int) -> Iterator[Metric]:
+    def _sum_idle_cost(self, need: str, totals: BranchTotals) -> float:
+        """Return a need's share of the wages for idle time, which follows its share of each group's work."""
+        by_group = self._pool((), lambda cell: cell.group if cell.place.need == need else "")
+        return sum(
+            sums[_Sum.STAFF_TICKS] * compute_idle_cost_per_tick(totals, group)
+            for group, sums in by_group
+            if group
+        )
+
+    def iter_metrics(self, totals: BranchTotals) -> Iterator[Metric]:
         """Yield the metrics by step and delay, need, outcome, segment and date."""
+        days = totals.days
         stayed: dict[Place | None, list[int]] = dict(
             self._pool([None, *self.places], lambda cell: None if cell.outcome == "withdrawn" else cell.place)
         )
@@ -102,6 +113,8 @@ class LedgerTotals:
             scope = "need_delay" if place.is_delay else "need_step"
             yield from Metric.from_pairs(scope, format_exit_name(place.need, place.name), values.items())
         for need, sums in self._pool((each.need for each in self.places), lambda cell: cell.place.need):
+            cost = sums[_Sum.COST_MICROS] / MICRO
+            full_cost = cost + self._sum_idle_cost(need, totals)
             values = {
                 "case_duration_mean_min": divide_or_nan(
                     sums[_Sum.CASE_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]
@@ -109,7 +122,8 @@ class LedgerTotals:
                 "staff_min_per_case": divide_or_nan(
                     sums[_Sum.STAFF_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]
                 ),
-                "cost_per_success": divide_or_nan(sums[_Sum.COST_MICROS] / MICRO, sums[_Sum.SUCCESSES]),
+                "cost_per_success": divide_or_nan(cost, sums[_Sum.SUCCESSES]),
+                "full_cost_per_success": divide_or_nan(full_cost, sums[_Sum.SUCCESSES]),
             }
             yield from Metric.from_pairs("need", need, values.items())
         for outcome, sums in self._pool(self.outcomes, lambda cell: cell.outcome):
@@ -161,8 +175,10 @@ def sum_ledger(
         _Sum.SATISFIED_CASES: rows.last_score >= good,
         _Sum.LAST_SCORE: np.rint(np.nan_to_num(rows.last_score) * SCORE_SCALE).astype(np.int64),
     }
-    names, keys = (*plan.outcome_names, ""), (rows.need, rows.place, rows.segment, rows.outcome)
-    cell = np.ravel_multi_index(keys, (len(plan.needs), len(places), len(plan.segments), len(names)), "wrap")
+    names, groups = (*plan.outcome_names, ""), (*plan.groups, "")
+    keys = rows.need, rows.place, rows.segment, rows.outcome, rows.group
+    shape = [len(each) for each in (plan.needs, places, plan.segments, names, groups)]
+    cell = np.ravel_multi_index(keys, shape, "wrap")
     order = np.argsort(cell)
     begins = np.flatnonzero(np.diff(cell[order], prepend=-1))
     totals = (
@@ -171,9 +187,12 @@ def sum_ledger(
     cells = np.array([*keys, rows.kind])[:, order[begins]].T.tolist()
     sums = {
         _Cell(
-            Place(plan.needs[need], places[place], leg == DELAY), plan.segments[segment], names[outcome]
+            Place(plan.needs[need], places[place], leg == DELAY),
+            plan.segments[segment],
+            names[outcome],
+            groups[group],
         ): total
-        for (need, place, segment, outcome, leg), total in zip(cells, totals, strict=True)
+        for (need, place, segment, outcome, group, leg), total in zip(cells, totals, strict=True)
     }
     backlogs = {
         name: tuple(

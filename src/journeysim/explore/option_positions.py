@@ -84,7 +84,7 @@ def _read_staff(journey: Journey, plans: Sequence[DayPlan], group: str) -> _Sett
     if not durations:
         return {"usual": 0}
     mean = sum(count * ticks for count, ticks in durations.items()) / durations.total()
-    return {"usual": durations.most_common(1)[0][0], "mean": mean}
+    return {"usual": journey.count_usual_staff(group), "mean": mean}
 
 
 def _read_service_times(journey: Journey) -> _Settings:

@@ -127,7 +127,7 @@ def _list_staff_sliders(
         durations = sum_ticks_by_headcount(plans, index)
         if not durations:
             continue
-        usual = durations.most_common(1)[0][0]
+        usual = journey.count_usual_staff(name)
         step = max(1, round(usual / 10))
         counts = range(usual - _STAFF_STEPS * step, usual + _STAFF_STEPS * step + 1, step)
         stops = tuple(count for count in counts if count >= (0 if _is_dispensable(name, journey) else 1))

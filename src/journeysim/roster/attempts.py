@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from statistics import fmean
 
 from journeysim.roster.curves import StaffingCurves
-from journeysim.roster.program import solve_cheapest_roster
+from journeysim.roster.program import solve_cheapest_roster, solve_most_even_roster
 from journeysim.roster.roster_problem import RosterPlan, RosterProblem, merge_plans
 
 _TARGET_TOLERANCE = 0.005
@@ -123,6 +123,20 @@ class Subproblem:
             self.tries_left = 0
             return self.best
         return next((known for known in self.attempts if known.plan.rosters == plan.rosters), attempt)
+
+    def propose_more_even(self, curves: StaffingCurves) -> RosterPlan:
+        """Return a roster that costs no more than the best and may have a better worst hour, or the best."""
+        best = self.best
+        if self.problem.workers or not (self.meets_targets and best.cost):
+            return best.plan
+        plan = solve_most_even_roster(self.problem, curves, self.shares, best.cost)
+        is_new = plan.rosters != best.plan.rosters and plan.broken_rules <= best.plan.broken_rules
+        return replace(plan, gap=best.plan.gap) if is_new else best.plan
+
+    def prefer(self, plan: RosterPlan, *, usual: float, shortfall: float) -> None:
+        """End the search with another roster, unless its shortfall exceeds the best one's ``usual``."""
+        if shortfall <= max(usual, 0.0) + _TARGET_TOLERANCE:
+            self.attempts = [replace(self.best, plan=plan, cost=self.problem.compute_cost(plan.rosters))]
 
     def _compute_cost_ceiling(self) -> float:
         """Return the most that the next roster may cost, which falls with the best one's surplus service."""

@@ -8,11 +8,14 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from journeysim.answer.decision.records import Count, EnteredMoney, Finding, Share
 from journeysim.journey.calendar.days import format_span
-from journeysim.roster.shifts import TODAY
+from journeysim.roster.shifts import SHIFTS_FOUND, TODAY
+from journeysim.utils.units import format_end_time, format_time
 
 if TYPE_CHECKING:
     from journeysim.roster.roster_problem import RosterPlan, Staffing
 
+_CLEAR_FALL = 0.1
+"""Assumption: an hour is worth a sentence if its service level is this far below today's and the target."""
 _REPORTED_GAP = 0.05
 """The share of the wages that a possible saving must exceed to be reported."""
 
@@ -31,6 +34,8 @@ def find_roster_answer(staffing: Staffing) -> Iterator[Finding]:
         yield Finding.of(kind, days=dates, where=missed)
     if near:
         yield Finding.of("near_misses", places=near)
+    if not staffing.keeps_today:
+        yield from _find_worse_hour(staffing)
     if is_named and staffing.plan.lacks:
         yield Finding.of("broken_rules", violations=(staffing.journey, staffing.plan.lacks))
 
@@ -54,6 +59,26 @@ def _find_near_misses(staffing: Staffing) -> Iterator[Finding]:
     if staffing.keeps_today or not staffing.missed:
         for kind, name, share in list_near_misses(staffing, of_today=staffing.keeps_today):
             yield Finding.of("near_miss", place=_find_place(staffing, kind, name), share=share)
+
+
+def _find_worse_hour(staffing: Staffing) -> Iterator[Finding]:
+    """Yield the worst of the hours that the proposed shifts put clearly below both today and the target."""
+    falls = []
+    for kind, target, _today, _proposed in staffing.results():
+        today, proposed = (
+            staffing.served_by_hour.get((option, kind.name, target.touchpoint), {})
+            for option in (TODAY, SHIFTS_FOUND)
+        )
+        falls += [
+            (after, today[start], start, kind.name, target.touchpoint)
+            for start, after in proposed.items()
+            if after <= min(today.get(start, 0.0), target.share) - _CLEAR_FALL
+        ]
+    if falls:
+        after, before, start, days, name = min(falls)
+        first, last = format_time(start), format_end_time(start + 60)
+        place = _find_place(staffing, days, name)
+        yield Finding.of("worse_hour", place=place, start=first, end=last, before=before, after=after)
 
 
 def _find_cost(

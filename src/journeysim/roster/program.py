@@ -23,6 +23,7 @@ import numpy as np
 from journeysim.errors import JourneySimError
 from journeysim.journey.checks.duties import RosterViolation
 from journeysim.roster.curves import StaffingCurves
+from journeysim.roster.hours import group_slots_by_hour
 from journeysim.roster.roster_problem import NamedWorker, RosterPlan, RosterProblem, ShiftAssignments
 from journeysim.roster.shifts import SATURDAY, PlannedShift, Roster, is_late_shift
 from journeysim.utils.units import MINUTES_PER_DAY, FloatArray
@@ -359,6 +360,10 @@ _REPORTED_GAP_HOURS = 2.0
 """The hours of pay that a possible saving must exceed to count."""
 _TIE_BREAK_COST = 0.001
 """A small cost per shift that breaks ties in favour of the roster with the fewest employees."""
+_WORST_HOUR_PENALTY, _WORST_HOUR_PENALTY_WITH_NAMES = 100.0, 1.0
+"""The hours of pay that it costs if everybody in the worst hour is late. With names, it only breaks ties."""
+_EVEN_ROSTER_MARGIN = 0.015
+"""The margin on the targets of a more even roster, whose day the curves tend to overrate."""
 _MIN_ARRIVALS_TO_STAFF = 0.04
 """The expected arrivals per half hour below which a touchpoint can be left unstaffed."""
 
@@ -371,6 +376,8 @@ class _RosterProgram(IntegerProgram):
         self._problem = problem
         self._fixed_staff = problem.count_on_duty({})
         self._missed_target_variables: list[int] = []
+        self._late_variables: defaultdict[tuple[str, str], dict[int, int]] = defaultdict(dict)
+        """The variable for the late customers in each half hour, by (touchpoint, day type)."""
         self._named_groups = {worker.groups[0] for worker in problem.workers}
         self._shift_variables: dict[tuple[str, PlannedShift], int] = {}
         """The variable for the number of staff on each (day type, shift)."""
@@ -460,7 +467,7 @@ class _RosterProgram(IntegerProgram):
             on_duty = weights @ np.sum([n * self._on_duty[group, kind] for group, n in groups], axis=0)
             for number, curve in enumerate(curves.late[point, kind]):
                 if curve[0] > 1e-9:
-                    late = self.add_variable()
+                    late = self._late_variables[point, kind][number] = self.add_variable()
                     total[late] = 1.0
                     for people, slope in _compute_tangents(curve):
                         line = {late: 1.0, **_to_terms(-slope * on_duty[number])}
@@ -477,14 +484,23 @@ class _RosterProgram(IntegerProgram):
                 {**total, self.add_variable(lateness_weight * self.max_hourly_cost / unit): -1.0}, -np.inf, 0
             )
 
+    def penalise_worst_hours(self, curves: StaffingCurves, penalty_hours: float) -> None:
+        """Charge for the share of late customers in the worst hour of each touchpoint and day type."""
+        for (point, kind), late in self._late_variables.items():
+            worst = self.add_variable(penalty_hours * self.max_hourly_cost)
+            arrivals = curves.arrivals[point, kind]
+            for own in group_slots_by_hour(self._problem.slots[kind], arrivals).values():
+                terms = {late[number]: 1.0 for number in own if number in late}
+                self.add_constraint({**terms, worst: -float(arrivals[own].sum())}, -np.inf, 0)
+
     def add_cost_ceiling(self, cost_ceiling: float) -> None:
-        """Add a constraint that keeps total wages below ``cost_ceiling``.
+        """Add a constraint that keeps total wages within ``cost_ceiling``.
 
         Missing a service target is preferred to breaking a working rule.
         """
         costs = self._problem.cost_per_hour
         wages = {v: shift.paid_hours * costs[shift.group] for (_, shift), v in self._shift_variables.items()}
-        self.add_constraint(wages, 0, cost_ceiling - 0.1 * self.max_hourly_cost)
+        self.add_constraint(wages, 0, cost_ceiling)
         for shortfall in self.shortfalls:
             self.costs[shortfall] *= 10
 
@@ -586,6 +602,26 @@ def _compute_most_per_shift(
     return max(1, problem.rule.least, *problem.rule.least_of.values(), *on_curves)
 
 
+def _build_program(
+    problem: RosterProblem, curves: StaffingCurves, shares: Mapping[tuple[str, str], float], margin: float
+) -> _RosterProgram:
+    program = _RosterProgram(problem, _compute_most_per_shift(problem, curves, shares))
+    program.add_coverage_constraints(curves)
+    program.add_service_level_constraints(curves, shares, margin)
+    program.stagger_breaks()
+    return program
+
+
+def solve_most_even_roster(
+    problem: RosterProblem, curves: StaffingCurves, shares: Mapping[tuple[str, str], float], cost: float
+) -> RosterPlan:
+    """Return the roster with the best worst hour among those that meet the targets for at most a cost."""
+    program = _build_program(problem, curves, shares, _EVEN_ROSTER_MARGIN)
+    program.add_cost_ceiling(cost + _TIE_BREAK_COST * program.max_hourly_cost)
+    program.penalise_worst_hours(curves, _WORST_HOUR_PENALTY)
+    return program.solve_roster(_WIDE_OPTIMALITY_GAP, is_trial=True)
+
+
 def solve_cheapest_roster(
     problem: RosterProblem,
     curves: StaffingCurves,
@@ -604,12 +640,11 @@ def solve_cheapest_roster(
     cost_ceiling : an upper limit on the roster's wages.
     is_coarse : whether a nearly optimal roster is enough.
     """
-    program = _RosterProgram(problem, _compute_most_per_shift(problem, curves, shares))
-    program.add_coverage_constraints(curves)
-    program.add_service_level_constraints(curves, shares, margin)
-    program.stagger_breaks()
+    program = _build_program(problem, curves, shares, margin)
     if cost_ceiling < math.inf:
-        program.add_cost_ceiling(cost_ceiling)
+        program.add_cost_ceiling(cost_ceiling - 0.1 * program.max_hourly_cost)
+    if problem.workers:  # whose rosters all cost the same
+        program.penalise_worst_hours(curves, _WORST_HOUR_PENALTY_WITH_NAMES)
     # With a cost ceiling or named staff, little can be saved, so a wider gap is enough.
     is_trial = is_coarse or cost_ceiling < math.inf
     gap = _WIDE_OPTIMALITY_GAP if is_trial or problem.workers else _OPTIMALITY_GAP

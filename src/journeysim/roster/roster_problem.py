@@ -35,11 +35,13 @@ from journeysim.journey.checks.duties import (
     find_week_start,
     list_daily_work,
 )
+from journeysim.journey.checks.salaries import FULL_TIME_HOURS
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import join_path
 from journeysim.language import Language, gettext_noop
 from journeysim.roster.curves import StaffOnDuty
 from journeysim.roster.findings import list_near_misses
+from journeysim.roster.hours import HourlyLevels
 from journeysim.roster.shifts import (
     SATURDAY,
     SHIFTS_FOUND,
@@ -48,16 +50,24 @@ from journeysim.roster.shifts import (
     Roster,
     RosterDayKind,
     ShiftRule,
-    compute_headcount,
     is_late_shift,
     list_allowed_shifts,
 )
 from journeysim.roster.summary import format_staffing, list_shift_rows
 from journeysim.roster.targets import ServingGroups, Target, find_serving_groups
+from journeysim.roster.workforce import Workforce, parse_shrinkage, size_workforce
 from journeysim.statistics import Estimate
 from journeysim.tables.cell_dates import Span
 from journeysim.utils.results import PlottedResult
-from journeysim.utils.units import HALF_HOUR_MIN, MINUTES_PER_DAY, ONE_DAY, ONE_WEEK, WEEKDAYS, IntArray
+from journeysim.utils.units import (
+    HALF_HOUR_MIN,
+    MINUTES_PER_DAY,
+    ONE_DAY,
+    ONE_WEEK,
+    WEEKDAYS,
+    IntArray,
+    format_time,
+)
 
 ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
 """The shift of each named employee, keyed by (day type, name)."""
@@ -429,6 +439,7 @@ class Staffing(PlottedResult, HintsAtNames):
     ill : the sick employee and date, or None.
     language : the language in which the result prints, or None for the map's.
     unplanned_targets : the scenario's targets for which shifts cannot be planned, if no others were given.
+    served_by_hour : the service level by the start of each hour in minutes, keyed like ``served_in_time``.
     """
 
     run: Run
@@ -446,6 +457,7 @@ class Staffing(PlottedResult, HintsAtNames):
     ill: Illness | None = None
     language: Language | None = None
     unplanned_targets: tuple[str, ...] = ()
+    served_by_hour: Mapping[tuple[str, str, str], HourlyLevels] = field(default_factory=dict)
 
     @property
     def rosters(self) -> Mapping[str, Roster]:
@@ -566,13 +578,21 @@ class Staffing(PlottedResult, HintsAtNames):
 
     def people_needed(self, hours_a_week: float) -> dict[str, int]:
         """Return the headcount each staff group needs for a typical week, given the hours per employee."""
-        week = [[shift for shift, n in day.items() for _ in range(n)] for day in self.usual_week().values()]
-        return {
-            group: compute_headcount(
-                [[s.paid_hours for s in day if s.group == group] for day in week], hours_a_week
-            )
-            for group in sorted({shift.group for day in week for shift in day})
-        }
+        return {name: each.people for name, each in self.workforce(hours_a_week).items()}
+
+    def workforce(
+        self, hours_a_week: float = FULL_TIME_HOURS, shrinkage: float | str = 0.0
+    ) -> dict[str, Workforce]:
+        """Return each group's ``paid_hours``, ``full_time_equivalents``, ``people`` and ``cost`` for a week.
+
+        ``shrinkage`` is the share of paid time for leave, sickness and training, such as ``"30%"``.
+        """
+        return size_workforce(self, hours_a_week, parse_shrinkage(shrinkage))
+
+    def find_worst_hour(self, option: str, kind: str, touchpoint: str) -> tuple[int, float] | None:
+        """Return the start in minutes and the service level of the hour in which that level is lowest."""
+        levels = self.served_by_hour.get((option, kind, touchpoint), {})
+        return min(levels.items(), key=lambda hour: hour[1], default=None)
 
     @property
     def document(self) -> dict[str, Any]:
@@ -606,6 +626,11 @@ class Staffing(PlottedResult, HintsAtNames):
                     "within_min": target.limit_min,
                     "today": serialise_estimate(today),
                     "found": serialise_estimate(with_shifts),
+                    "worst_hour": {
+                        key: {"from": format_time(worst[0]), "service_level": worst[1]}
+                        for key, option in (("today", TODAY), ("found", SHIFTS_FOUND))
+                        if (worst := self.find_worst_hour(option, kind.name, target.touchpoint))
+                    },
                 }
                 for kind, target, today, with_shifts in self.results()
             ],

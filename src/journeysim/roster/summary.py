@@ -16,6 +16,7 @@ from journeysim.answer.wording.sentences import phrase_findings
 from journeysim.errors import format_report_hint
 from journeysim.journey.calendar.days import format_span
 from journeysim.journey.checks.day_texts import format_day_key
+from journeysim.journey.checks.salaries import FULL_TIME_HOURS
 from journeysim.journey.expected.workload import list_queue_rules
 from journeysim.journey.yaml.reader import read_document
 from journeysim.language import (
@@ -30,7 +31,9 @@ from journeysim.language.illustration import mark_illustration
 from journeysim.roster.curves import DEFAULT_REPLICATIONS
 from journeysim.roster.findings import find_roster_answer, find_solver_gap
 from journeysim.roster.map_file import list_scenario_edits, write_shifts
+from journeysim.roster.shifts import SHIFTS_FOUND, TODAY
 from journeysim.roster.targets import Target, find_file_groups, suggest_headcounts
+from journeysim.roster.workforce import describe_headcounts, describe_shrinkage
 from journeysim.scenario.loading.scenario_loader import is_scenario
 from journeysim.scenario.scenario import Scenario
 from journeysim.utils.default_outputs import find_output
@@ -74,7 +77,10 @@ def _format_target(target: Target) -> str:
 
 
 def format_staffing(
-    staffing: Staffing, hours_a_week: float | None = None, scenario: Scenario | None = None
+    staffing: Staffing,
+    hours_a_week: float | None = None,
+    scenario: Scenario | None = None,
+    shrinkage: float = 0.0,
 ) -> str:
     """Format the output of ``staff``: recommendation, service levels, shifts and headcount.
 
@@ -87,15 +93,11 @@ def format_staffing(
         *_format_tables(staffing),
     ]
     rest = []
-    if hours_a_week is not None:
-        people = [
-            f"{translate_name(name)} {number}"
-            for name, number in staffing.people_needed(hours_a_week).items()
-        ]
-        takes = _("employees needed at {hours} hours a week each: {people}")
-        rest = format_labelled(
-            _("Headcount"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
-        )
+    hours = hours_a_week or FULL_TIME_HOURS
+    if hours_a_week or shrinkage or not staffing.plan.works:
+        rest += format_labelled(_("Headcount"), list(describe_headcounts(staffing.workforce(hours), hours)))
+    if shrinkage:
+        rest += format_labelled(_("Shrinkage"), list(describe_shrinkage(staffing, hours, shrinkage)))
     rest += format_labelled(_("Not planned"), list(_describe_back_office(staffing)))
     rest += format_labelled(_("Pay"), list(_describe_unplanned_pay(staffing)))
     rest += _format_basis(staffing)
@@ -114,7 +116,8 @@ def format_confirmed_shifts(staffing: Staffing, scenario: Scenario) -> str:
 
 def _format_tables(staffing: Staffing) -> list[list[str]]:
     """Return the lines of the service levels, and those of each table or list of shifts."""
-    head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
+    by_hour = _("worst hour\ntoday"), _("worst hour\nproposed")
+    head = (_("service level"), _("target"), _("today"), _("proposed shifts"), *by_hour)
     levels = DataTable("", head, list(_format_service_level_rows(staffing)))
     return [levels.format_lines(), *format_shifts(staffing.plan, staffing.kinds)]
 
@@ -217,15 +220,22 @@ def _find_groups_without_break(staffing: Staffing) -> list[str]:
     return [name for name in counted if cost > today and name in with_break]
 
 
-def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, str, str]]:
+def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, ...]]:
     """Yield table rows with the service level of each touchpoint on each day type."""
     for kind, target, today, with_shifts in staffing.results():
         name = target.touchpoint
         if len(staffing.kinds) > 1:
             day = format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
-        target_text = _format_target(target)
-        yield name, target_text, format_percent_floor(today.mean), format_percent_floor(with_shifts.mean)
+        levels = (format_percent_floor(each.mean) for each in (today, with_shifts))
+        worst = (
+            staffing.find_worst_hour(each, kind.name, target.touchpoint) for each in (TODAY, SHIFTS_FOUND)
+        )
+        yield name, _format_target(target), *levels, *(_format_hour(*each) if each else "" for each in worst)
+
+
+def _format_hour(start_min: int, share: float) -> str:
+    return _("{share} at {time}").format(share=format_percent_floor(share), time=format_time(start_min))
 
 
 def _format_week_tables(plan: RosterPlan, kinds: Sequence[RosterDayKind]) -> Iterator[list[str]]:

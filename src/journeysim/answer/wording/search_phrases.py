@@ -173,6 +173,12 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     "place_on_date": Phrase(gettext_noop("{place} on {days}"), formats={"days": format_weekday}),
     "near_miss": Phrase("{place} ({share})", formats={"share": format_percent_floor}),
     "near_misses": Phrase(gettext_noop("Just short of the target: {places}."), join=_list_places),
+    "worse_hour": Phrase(
+        gettext_noop(
+            "From {start} to {end}, however, the service level at {place} falls from {before} to {after}."
+        ),
+        formats={"before": format_percent_floor, "after": format_percent_floor},
+    ),
     "week_met": _describe_week(gettext_noop("Every target is met for {days}.")),
     "week_nearly_met": _describe_week(gettext_noop("The targets are nearly met for {days}.")),
     "week_missed": _describe_week(

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.journey.calendar.days import StepFunction, clear_spans, get_step_value, get_value_for_date
+from journeysim.journey.checks.closed_hours_pay import compute_closed_hours_min
 from journeysim.journey.checks.paid_time import (
     compute_contract_balance_min,
     list_new_closures,
@@ -289,13 +290,11 @@ def plan_days(journey: Journey, days: Iterable[date]) -> list[DayPlan | None]:
 
 
 def _list_contract_ticks(journey: Journey, day: date) -> tuple[int, ...]:
-    """Return, by staff group, the contracted time that a date pays for beyond its shifts."""
-    if not journey.people or journey.hours_on(day) is None:
+    """Return, by staff group, the time beyond its shifts for which a date pays contracts and salaries."""
+    if not (journey.people or journey._salary_basis) or journey.hours_on(day) is None:
         return (0,) * len(journey.staff)
-    return tuple(
-        to_ticks(compute_contract_balance_min(journey, name, day) + sum_closed_weeks_min(journey, name, day))
-        for name in journey.staff
-    )
+    parts = compute_contract_balance_min, sum_closed_weeks_min, compute_closed_hours_min
+    return tuple(to_ticks(sum(part(journey, name, day) for part in parts)) for name in journey.staff)
 
 
 def _plan_outside_rosters(journey: Journey, day: date) -> tuple[OutsideRoster, ...]:
@@ -682,7 +681,8 @@ def compute_weekly_paid_hours(journey: Journey, dates: Iterable[date]) -> dict[s
             of_closed_weeks = sum(to_ticks(sum_closed_weeks_min(journey, name, day)) for day, _ in plans)
             hours[name] += max(ticks - of_closed_weeks, 0) / len(plans) / to_ticks(60)
     # A contract's daily shares are rounded to ticks, which must not show in its weekly hours.
-    return {name: round(n, 4) if journey.staff[name].people else n for name, n in hours.items()}
+    is_spread = {name: group.people or group.cost_per_year for name, group in journey.staff.items()}
+    return {name: round(n, 4) if is_spread[name] else n for name, n in hours.items()}
 
 
 def compute_expected_arrivals(journey: Journey, day: date, within: IntArray | None = None) -> float:

@@ -74,7 +74,13 @@ def sum_closed_weeks_min(journey: Journey, group: str, day: date) -> float:
     weeks_to_reopening = (day.weekday() + (count_days_to_reopening(journey, day) or 0)) // DAYS_PER_WEEK
     if weeks_to_reopening <= 1:
         return 0.0
-    return (weeks_to_reopening - 1) * sum(_compute_contract_min(journey, group, _list_week(day)).values())
+    return (weeks_to_reopening - 1) * sum(_compute_contract_min(journey, group, list_week(day)).values())
+
+
+def sum_paid_min(journey: Journey, group: str, day: date) -> float:
+    """Return the minutes for which a group's roster and contracts pay on a date."""
+    rostered = sum(work.paid_min for work in _iter_paid_work(journey, group, day))
+    return rostered + compute_contract_balance_min(journey, group, day)
 
 
 def list_whole_day_paid_min(journey: Journey, group: str, day: date) -> list[float]:
@@ -99,19 +105,20 @@ def sum_uncontracted_min(journey: Journey, group: str, week: Sequence[date]) -> 
     return max(sum(work.paid_min for work in works if work.name not in contracts) - sum(unassigned), 0)
 
 
-def _list_week(day: date) -> list[date]:
+def list_week(day: date) -> list[date]:
+    """Return the dates of a day's calendar week."""
     return [day + (number - day.weekday()) * ONE_DAY for number in range(DAYS_PER_WEEK)]
 
 
-def _make_week_key(journey: Journey, monday: date) -> tuple[IdentityKey, date]:
-    # The parameter samples of a map share these parts.
+def make_week_key(journey: Journey, monday: date) -> tuple[IdentityKey, date]:
+    """Return the cache key of a map's week, which all its parameter samples share."""
     return IdentityKey(journey.calendar, journey.staff, journey.document), monday
 
 
-@cache_by_identity(maxsize=4096, key=_make_week_key)
+@cache_by_identity(maxsize=4096, key=make_week_key)
 def _spread_contract_balances(journey: Journey, monday: date) -> dict[tuple[str, date], float]:
     """Spread each group's balance of a week over the open days, in proportion to its shifts."""
-    week, shares = _list_week(monday), {}
+    week, shares = list_week(monday), {}
     works = {
         group: [work for day in week for work in _iter_paid_work(journey, group, day)]
         for group in journey.staff

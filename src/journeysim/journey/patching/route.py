@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
@@ -16,6 +16,7 @@ from journeysim.journey.patching.documents import apply_patches
 from journeysim.journey.patching.edits import Edit, EditLog, list_spellings, order_changes, was_replaced
 from journeysim.journey.patching.maps import carry_recorded_days, drop_orphaned_measurements
 from journeysim.journey.patching.pay import check_double_pay
+from journeysim.journey.patching.plain_counts import restate_plain_count
 from journeysim.journey.schema.forms.short_forms import expand_percentages
 from journeysim.journey.schema.forms.sketch import complete_map, to_short_map
 from journeysim.journey.schema.forms.typed_values import respell_patch
@@ -51,7 +52,7 @@ def load_changed_map(
         document = _read_map(document)
         log.problems += check_double_pay(layer)
         for patch in layer:
-            document = _change_map(document, patch, log)
+            document = _change_map(document, patch, layer, log)
     document = complete_map(update_records(document), as_sketch=as_sketch)
     return validate_map(document, as_sketch=as_sketch)
 
@@ -61,17 +62,19 @@ def _read_map(written: Document) -> Document:
     return expand_percentages(complete_map(written), Journey)
 
 
-def _change_map(before: Document, patch: Patch, log: EditLog) -> Document:
+def _change_map(before: Document, patch: Patch, layer: Sequence[Patch], log: EditLog) -> Document:
     if was_replaced(patch, log.edits):
         return before
+    meant = restate_plain_count(patch, layer, before, (each.before for each in reversed(log.edits)))
     try:
-        after = drop_orphaned_measurements(before, apply_patches(before, (patch,)))
+        after = drop_orphaned_measurements(before, apply_patches(before, meant))
     except InputError as error:
         log.failed.append(patch)
         earlier = find_earlier_faults(before, patch)
         log.problems += error.problems if earlier is None else earlier
         return before
     log.edits.append(Edit(patch, before, after))
+    log.applied += meant
     return after
 
 
@@ -104,7 +107,7 @@ def patch_journey(journey: Journey, patches: Mapping[str, Any], remove: Iterable
 
     def update_records(changed: Document) -> Document:
         raise_if_problems(log.problems)
-        return carry_recorded_days(journey.document, changed, [each.patch for each in log.edits])
+        return carry_recorded_days(journey.document, changed, log.applied)
 
     typed = build_patches(patches, "patch", remove)
     changes = [respell_patch(patch, Journey, lambda: written.data) for patch in typed]

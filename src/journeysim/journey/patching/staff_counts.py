@@ -43,7 +43,7 @@ def parse_extra_staff(data: Any, parts: Sequence[str], change: Any) -> dict[str,
     elif isinstance(change, dict):
         is_counted = False
     else:
-        is_counted = has_explicit_count(group) or not group.keys() & {"shifts", "people"}
+        is_counted = not follows_shifts(group)
         change = {"every day": change}
     people = {day: parse_staff_delta(number) for day, number in change.items()}
     is_other_change = is_counted or None in people.values() or any(map(is_time_like, people))
@@ -83,6 +83,11 @@ def has_recorded_roster(group: dict[str, Any]) -> bool:
     """
     count = group.get("count")
     return isinstance(count, dict) and "instead_of" in count
+
+
+def follows_shifts(group: dict[str, Any]) -> bool:
+    """Return whether shifts or contracts say who of a group is on duty, without a ``count`` of its own."""
+    return bool(group.keys() & {"shifts", "people"}) and not has_explicit_count(group)
 
 
 def has_explicit_count(group: dict[str, Any]) -> bool:

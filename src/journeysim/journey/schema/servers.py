@@ -381,7 +381,7 @@ class StaffGroup(StrictModel):
     ] = Field(
         None,
         description="One person's salary, instead of `cost_per_hour`. It pays for their contract's hours, "
-        "or else for the baseline's opening hours up to 40 a week.",
+        "or else for the baseline's opening hours up to 40 a week. Shorter opening hours do not lower it.",
         examples=[32000],
     )
     time_factor: Annotated[Factor, Key(label=gettext_noop("factor on the service times of {name}"))] = Field(
@@ -413,6 +413,11 @@ class StaffGroup(StrictModel):
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         has_both = self.cost_per_year is not None and "cost_per_hour" in self.model_fields_set
         return (FieldConstraint(has_both, TWO_COSTS, TWO_COSTS_HINT),)
+
+    @property
+    def is_paid_whole(self) -> bool:
+        """Whether the group has paid contracts or salaries, on which shorter opening hours save nothing."""
+        return bool(self.cost_per_year or (self.people and self.cost_per_hour))
 
     @cached_property
     def serves(self) -> tuple[str, ...]:

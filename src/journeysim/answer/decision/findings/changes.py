@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import date
@@ -12,7 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from journeysim.answer.decision.records import Finding, Key
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import split_path
+from journeysim.journey.schema.patches import join_path, split_path
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.document import overlaps_any
 from journeysim.scenario.effects.values_in_effect import ChangedSetting, split_changes, to_typed_value
@@ -41,7 +40,26 @@ def compare_definitions(scenario: Scenario, today: Option, chosen: Option) -> tu
     if chosen.processes != today.processes:
         settings.append(ChangedSetting(None, chosen, "processes", ", ".join(chosen.processes) or "[]"))
     settings += [ChangedSetting(today, chosen, path) for path in list_real_removals(written)]
-    return _collect_changes(today, chosen, [*settings, *_find_undone(today, chosen, usual, written)])
+    settings += _find_undone(today, chosen, usual, written)
+    dropped = _list_dropped_shifts(today, chosen, settings)
+    found = _collect_changes(today, chosen, (each for each in settings if each.path not in dropped))
+    return *found, *(to_finding(ChangedSetting(today, chosen, path)) for path in dropped)
+
+
+def _list_dropped_shifts(today: Option, chosen: Option, settings: Iterable[ChangedSetting]) -> list[str]:
+    """Return the path of each group's shifts that a new ``count`` has replaced."""
+    replaced = {
+        name
+        for old, new in zip(today.branch_maps, chosen.branch_maps, strict=False)
+        for name, group in new.staff.items()
+        if group.count and not group.shifts and name in old.staff and old.staff[name].shifts
+    }
+    paths = (split_path(each.path) for each in settings if each.typed is not None)
+    return [
+        join_path(*parts[:-1], "shifts")
+        for parts in paths
+        if parts[-3::2] == ["staff", "count"] and parts[-2] in replaced
+    ]
 
 
 def _find_undone(
@@ -104,7 +122,7 @@ def _list_headcounts(before: Journey, after: Journey) -> tuple[Finding, ...]:
 
 def _find_headcounts(before: Journey, after: Journey, group: str) -> Iterator[Finding]:
     """Yield how a staff group's usual number on duty differs or, failing that, its range of numbers."""
-    old, new = (_sum_minutes_by_headcount(journey, group) for journey in (before, after))
+    old, new = (journey.sum_minutes_by_headcount(group) for journey in (before, after))
     today, value = (minutes.most_common(1)[0][0] for minutes in (old, new))
     # Five clerks on one day are no more staff than one clerk on five days.
     is_rearranged = (value - today) * (new.total() - old.total()) < 0
@@ -176,14 +194,3 @@ def _pair_headcounts(before: Journey, after: Journey, group: str, day: date) -> 
     for start, end in pairwise(minutes):
         old, new = (next((n for at, n in reversed(roster.items()) if at <= start), 0) for roster in rosters)
         yield _Headcounts(start, end, int(old), int(new))
-
-
-@cache_by_identity(maxsize=64, by_value=["group"])
-def _sum_minutes_by_headcount(journey: Journey, group: str) -> Counter[int]:
-    """Return the open minutes by a staff group's number on duty. Zero counts only if nobody ever works."""
-    minutes = Counter[int]()
-    if group in journey.staff:
-        for day, number in journey.distinct_open_dates.items():
-            for start, end, count, _same in _pair_headcounts(journey, journey, group, day):
-                minutes[count] += number * int(end - start) if count else 0
-    return +minutes or Counter([0])

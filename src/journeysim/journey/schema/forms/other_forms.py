@@ -271,9 +271,10 @@ def _split_at_midnight(
 def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
     """Return the keys in a completed map that a change means if its path follows one of the other forms."""
     queues = [get_nested(step, ("queue",)) for step in get_entries(data, "touchpoints").values()]
+    parts = _spell_days_as_written(data, parts)
     match parts:
         case ["arrivals", key, *rest] if _is_time_or_day(key, data):
-            return ["arrivals", "per_hour", key, *rest]
+            return _spell_days_as_written(data, ["arrivals", "per_hour", key, *rest])
         case ["arrivals", "per_day", *rest] if str(value).endswith("%") and not get_nested(data, parts[:2]):
             return ["arrivals", "per_hour", *rest]
         case ["staff", name] if name in get_entries(data, "staff") and _is_number_or_change(value):
@@ -293,6 +294,24 @@ def translate_path(data: Any, parts: list[str], value: Any) -> list[str]:
                 and find_model(Journey, (*outer, *family))
             ):
                 return [*outer, *family, key]
+    return parts
+
+
+_BY_DAY = (
+    *("hours", "per_hour", "per_day", "day_factor", "day_of_week"),
+    *("count", "more", "absent", "on", "last_ticket", "tickets_per_day"),
+)
+
+
+def _spell_days_as_written(data: Any, parts: list[str]) -> list[str]:
+    """Return a path whose days are spelt as in the map, which may have ``Sat`` or 周六 for ``sat``."""
+    parts, names = list(parts), get_entries(data, "day_types")
+    for depth in range(1, len(parts)):
+        written = get_entries(data, *parts[:depth]) if parts[depth - 1] in _BY_DAY else {}
+        if written and parts[depth] not in written:
+            terms = parse_day_terms(parts[depth], names)
+            same = (key for key in written if parse_day_terms(str(key), names) == terms)
+            parts[depth] = next(same, parts[depth])
     return parts
 
 

@@ -270,6 +270,20 @@ class DayLookups(QueueLookups):
         first, *others = counts_by_weekday.values()
         return dict(counts_by_weekday) if any(other != first for other in others) else dict(first)
 
+    def sum_minutes_by_headcount(self, group: str) -> Counter[int]:
+        """Return the open minutes by a group's number on duty. Zero counts only if nobody ever works."""
+        minutes = Counter[int]()
+        for day, hours in self.hours_of(self.distinct_open_dates if group in self.staff else ()).items():
+            for (start, count), (end, _) in pairwise([*self.roster_on(group, day), (hours.close_min, 0)]):
+                length = min(end, hours.close_min) - max(start, hours.open_min)
+                if count and length > 0:
+                    minutes[int(count)] += self.distinct_open_dates[day] * length
+        return minutes or Counter([0])
+
+    def count_usual_staff(self, group: str) -> int:
+        """Return the number that a group has on duty for most of the time."""
+        return self.sum_minutes_by_headcount(group).most_common(1)[0][0]
+
     def counts_on_duty(self, group: str) -> tuple[int, ...]:
         """Return the distinct numbers of staff that a staff group ever has on duty, smallest first.
 
