@@ -201,7 +201,7 @@ def count_salaries(scenario):
                 sum(compute_daily_staff_cost(journey, day).values()) if get_actual_hours(journey, day) else 0
             )
 
-        return sum_over_year(pay, scenario.baseline_option.days[0].date)
+        return sum_over_year(pay, scenario.baseline_option.first_date)
 
     return [round(sum(map(sum_wages, option.branch_maps)) / SALARY, 4) for option in scenario.options]
 
@@ -247,6 +247,24 @@ def test_closing_saves_nothing_on_salaries(roster):
     journey = make_salaried_map(roster, {"mon-fri": SHORT_DAY, "holiday": "closed"})
     today, *others = count_salaries(load(journey, *changes, start_date="2027-01-04"))
     assert others == [today] * len(changes)
+
+
+def test_a_salary_stays_whole_with_a_longer_break_or_a_shift_that_is_cut_to_the_new_hours():
+    path, shorter = "staff.tellers.shifts.day", {"hours.mon-fri": "09:00-15:00"}
+    changes = [
+        {f"{path}.break": "90 min"},
+        shorter | {f"{path}.hours": "09:00-15:00"},
+        {f"{path}.hours": "09:00-14:45"},  # 5 instead of 6.25 paid hours
+    ]
+    journey = make_salaried_map({"shifts": {"day": WITH_BREAK | {"hours": SHORT_DAY}}})
+    assert count_salaries(load(journey, *changes)) == [2, 2, 2, 1.6]
+
+
+def test_a_holiday_on_the_first_day_does_not_lower_a_salary():
+    journey = make_salaried_map({"count": 1}, {"mon-fri": SHORT_DAY, "2027-01-01": "closed"})
+    today = load(journey).baseline_option
+    wages = sum(compute_daily_staff_cost(today.journey, day.date)["tellers"] for day in today.days)
+    assert wages == pytest.approx(SALARY, rel=0.001)
 
 
 def test_with_shorter_hours_a_person_still_costs_a_salary():

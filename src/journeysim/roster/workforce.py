@@ -66,15 +66,16 @@ def compute_cost_with_shrinkage(staffing: Staffing, hours_a_week: float, shrinka
 
 def build_workforce_document(staffing: Staffing, hours_a_week: float, shrinkage: float) -> dict[str, object]:
     """Return the workforce as JSON-compatible data."""
-    needs = size_workforce(staffing, hours_a_week, shrinkage)
+    plain, full = (
+        {name: each._asdict() for name, each in size_workforce(staffing, hours_a_week, share).items()}
+        for share in (0.0, shrinkage)
+    )
+    cost = compute_cost_with_shrinkage(staffing, hours_a_week, shrinkage)
     return {
-        "people": {name: each.people for name, each in needs.items()},
-        "workforce": {
-            "weekly_hours": hours_a_week,
-            "shrinkage": shrinkage,
-            "cost_per_week": compute_cost_with_shrinkage(staffing, hours_a_week, shrinkage),
-            "groups": {name: each._asdict() for name, each in needs.items()},
-        },
+        "people": {name: each["people"] for name, each in plain.items()},
+        "full_time_hours": hours_a_week,
+        "workforce": plain,
+        "shrinkage": {"share": shrinkage, "cost_per_week": cost, "workforce": full} if shrinkage else None,
     }
 
 

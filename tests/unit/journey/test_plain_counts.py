@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 import journeysim
-from journeysim.answer.wording.changes import summarise_changes
+from journeysim.cli.texts.option_lines import describe_options
 
 COUNT, SHIFTS = "staff.tellers.count", "staff.tellers.shifts"
 MONDAY = date(2027, 1, 4)
@@ -34,7 +34,7 @@ def get_roster(scenario):
 
 
 def read_back(scenario):
-    return summarise_changes(scenario, scenario.options[1])
+    return [*describe_options(scenario)][-1].text
 
 
 @pytest.mark.parametrize("tellers", [WITH_BREAKS, {"people": {"Anna": 37.5, "Ben": 37.5}}])
@@ -65,7 +65,8 @@ def test_a_grid_and_a_patched_map_keep_the_breaks_too():
 def test_a_table_or_a_removal_replaces_the_roster_and_is_read_back(option):
     scenario = load(option)
     assert {count for _minute, count in get_roster(scenario)} - {0} == {2}
-    assert "shifts of tellers removed" in read_back(scenario)
+    said = "drops the shifts of tellers", f"{SHIFTS}: removed"
+    assert sum(each in read_back(scenario) for each in said) == 1
 
 
 @pytest.mark.parametrize(("results", "has_shifts"), [(36, False), (39, True)])

@@ -10,6 +10,7 @@ from journeysim.cli.texts.need_lines import describe_need_roles
 from journeysim.cli.texts.phrases import Line, group_alike, join_clauses, list_briefly
 from journeysim.cli.texts.rework_lines import describe_rework
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import join_path
 from journeysim.language import _, translate_lazy, translate_name
 from journeysim.market.settings import MarketBranch
 from journeysim.scenario.options.unclear_steps import list_unclear_steps
@@ -55,7 +56,8 @@ def _list_changes(scenario: Scenario, option: Option) -> list[str]:
     clauses = [
         each.label if each.needs_label else each.sentence for each in describe_changes(scenario, option)
     ]
-    clauses += [_("{path}: removed").format(path=path) for path in list_confirmations(written)]
+    removed = list_confirmations(written) or _list_replaced_shifts(scenario, option)
+    clauses += [_("{path}: removed").format(path=path) for path in removed]
     return [
         *(clauses or [_("no changes of its own")]),
         *describe_terms(scenario, option),
@@ -65,6 +67,18 @@ def _list_changes(scenario: Scenario, option: Option) -> list[str]:
             for path in list_unclear_steps(scenario.baseline_option, option)
         ),
     ]
+
+
+def _list_replaced_shifts(scenario: Scenario, option: Option) -> list[str]:
+    """Return the paths of the shifts that an option's counts replace, unless a side effect says so."""
+    said = {path for each in scenario.unasked_changes if each.option == option.name for path in each.removals}
+    before = scenario.baseline_option.journey.staff
+    paths = (
+        join_path("staff", name, "shifts")
+        for name, group in option.journey.staff.items()
+        if group.count and not group.shifts and name in before and before[name].shifts
+    )
+    return [path for path in paths if path not in said]
 
 
 def describe_branches(branches: Sequence[MarketBranch]) -> Iterator[Line]:

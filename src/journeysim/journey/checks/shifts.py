@@ -25,7 +25,7 @@ from journeysim.utils.units import DAYS_PER_WEEK, MINUTES_PER_DAY, ONE_DAY
 
 LOST_SHIFT_MESSAGE = gettext_noop("this shift is not worked on {}, when the branch is closed")
 _OWN_SHIFTS_HINT = gettext_noop(
-    "time outside them is neither worked nor paid, except by a group that works only on files"
+    "time outside them is not worked and earns no hourly wage, except in a group that works only on files"
 )
 
 

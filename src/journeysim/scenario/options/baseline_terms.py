@@ -21,7 +21,7 @@ def follow_baseline(options: Sequence[Option], baseline: str) -> list[Option]:
 
 def _convert_option(option: Option, baseline: Option) -> Option:
     maps: dict[tuple[Hashable, ...], Journey] = {}  # branches that share a map go on sharing it
-    first_day = baseline.days[0].date
+    first_day = baseline.first_date
 
     def convert(journey: Journey, basis: SalaryBasis) -> Journey:
         terms = (basis.period, id(basis.inside), id(basis.outside)) if has_salaries(journey) else ()

@@ -389,7 +389,8 @@ def test_count_can_be_incremented_for_every_roster_form(form: str) -> None:
     tellers, steps = COUNTS[form]
     journey = read(tellers)
     assert journey.patched({"staff.tellers.count": "+1"}).roster_on("tellers", MONDAY) == steps
-    assert journey.patched({"staff.tellers.count": 5}).roster_on("tellers", MONDAY) == ((0, 5),)
+    five = ((600, 5), (720, 0)) if form == "shifts" else ((0, 5),)
+    assert journey.patched({"staff.tellers.count": 5}).roster_on("tellers", MONDAY) == five
 
 
 @pytest.mark.parametrize("form", COUNTS)

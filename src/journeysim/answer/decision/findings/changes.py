@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from journeysim.answer.decision.records import Finding, Key
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import join_path, split_path
+from journeysim.journey.schema.patches import split_path
 from journeysim.journey.schema.servers import StaffGroup
 from journeysim.journey.yaml.document import overlaps_any
 from journeysim.scenario.effects.values_in_effect import ChangedSetting, split_changes, to_typed_value
@@ -40,26 +40,7 @@ def compare_definitions(scenario: Scenario, today: Option, chosen: Option) -> tu
     if chosen.processes != today.processes:
         settings.append(ChangedSetting(None, chosen, "processes", ", ".join(chosen.processes) or "[]"))
     settings += [ChangedSetting(today, chosen, path) for path in list_real_removals(written)]
-    settings += _find_undone(today, chosen, usual, written)
-    dropped = _list_dropped_shifts(today, chosen, settings)
-    found = _collect_changes(today, chosen, (each for each in settings if each.path not in dropped))
-    return *found, *(to_finding(ChangedSetting(today, chosen, path)) for path in dropped)
-
-
-def _list_dropped_shifts(today: Option, chosen: Option, settings: Iterable[ChangedSetting]) -> list[str]:
-    """Return the path of each group's shifts that a new ``count`` has replaced."""
-    replaced = {
-        name
-        for old, new in zip(today.branch_maps, chosen.branch_maps, strict=False)
-        for name, group in new.staff.items()
-        if group.count and not group.shifts and name in old.staff and old.staff[name].shifts
-    }
-    paths = (split_path(each.path) for each in settings if each.typed is not None)
-    return [
-        join_path(*parts[:-1], "shifts")
-        for parts in paths
-        if parts[-3::2] == ["staff", "count"] and parts[-2] in replaced
-    ]
+    return _collect_changes(today, chosen, [*settings, *_find_undone(today, chosen, usual, written)])
 
 
 def _find_undone(

@@ -492,7 +492,7 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
     "these hours add to the branch's, and cannot shorten them": (in_web_shop, {"channels.web.hours": {"mon": "11:00-12:00"}}, {"channels.web.hours": {"mon": "11:00-20:00"}}),
     "give this step another channel, so that it keeps the branch's hours; for a phone line that opens longer, lengthen the map's hours and give each staff group its shifts": (in_web_shop, {"touchpoints.desk.channel": "web"}, {"touchpoints.desk.channel": "chat"}),
     "give a share to a need that starts at one of its touchpoints, or remove this key": (in_web_shop, IN_PERSON_ONLY, IN_PERSON_ONLY | {"channels.web": {"hours": "00:00-24:00"}}),
-    "time outside them is neither worked nor paid, except by a group that works only on files": (in_web_shop, shift("clerks", "mon-fri", hours="09:00-17:00"), shift("clerks", "mon-fri", hours="10:00-16:00")),
+    "time outside them is not worked and earns no hourly wage, except in a group that works only on files": (in_web_shop, shift("clerks", "mon-fri", hours="09:00-17:00"), shift("clerks", "mon-fri", hours="10:00-16:00")),
     "add the day under hours; only a group that works only on files can work while the branch is closed": (in_web_shop, shift("clerks", "mon-sat"), shift("clerks", "mon-sat") | {"hours.sat": "10:00-13:00"}),
     "give the shift its own hours, such as hours: 09:00-13:00": (in_web_shop, shift("assessors", "sat"), shift("assessors", "sat", hours="09:00-13:00")),
     "write {} for these days, or mon-sun for the whole week": (in_web_shop, shift("assessors", "every day", hours="09:00-13:00"), shift("assessors", "mon-sun", hours="09:00-13:00")),
