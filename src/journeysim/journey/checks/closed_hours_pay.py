@@ -67,7 +67,7 @@ def _iter_paid_dates(journey: Journey, basis: SalaryBasis, day: date) -> Iterato
 
     yield day
     for step in (-ONE_DAY, ONE_DAY):
-        closure = []
+        closure = list[date]()
         for other in (day + number * step for number in range(1, MAX_CLOSED_DAYS + 2)):
             if get_actual_hours(basis.get_map(journey, other), other):
                 yield from (each for each in closure if rank(day, each) < rank(other, each))
