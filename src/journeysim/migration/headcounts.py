@@ -12,17 +12,19 @@ _FIRST_RESULTS_WITH_KEPT_SHIFTS = 39
 
 
 def migrate_plain_counts(scenario: Document) -> Document:
-    """Return a stored scenario whose options name the shifts that their counts replaced."""
+    """Return a stored scenario whose changes name the shifts that their counts replaced."""
     if scenario.writer is None or scenario.writer.results >= _FIRST_RESULTS_WITH_KEPT_SHIFTS:
         return scenario
     data = scenario.data
     ends = tuple(f"staff.{name}" for name in _iter_rostered_groups(data))
-    for name, option in get_entries(data, "options").items():
-        counts = (path for path, value in get_entries(option, "set").items() if _is_plain(value))
+    named = [(section, name) for section in ("options", "variants") for name in get_entries(data, section)]
+    for loc in ((), *named):
+        entry = get_entries(data, *loc)
+        counts = (path for path, value in get_entries(entry, "set").items() if _is_plain(value))
         groups = (path.removesuffix(".count") for path in counts)
         if removals := [f"{group}.shifts" for group in groups if group.replace('"', "").endswith(ends)]:
-            paths = list(dict.fromkeys([*option.get("remove", ()), *removals]))
-            data = with_nested(data, ("options", name, "remove"), paths)
+            paths = list(dict.fromkeys([*entry.get("remove", ()), *removals]))
+            data = with_nested(data, (*loc, "remove"), paths)
     return replace(scenario, data=data)
 
 

@@ -70,9 +70,12 @@ def test_a_table_or_a_removal_replaces_the_roster_and_is_read_back(option):
 
 
 @pytest.mark.parametrize(("results", "has_shifts"), [(36, False), (39, True)])
-def test_a_saved_scenario_keeps_the_meaning_with_which_it_was_run(tmp_path, results, has_shifts):
-    path = tmp_path / "scenario.yaml"
-    text = yaml.safe_dump(write_scenario({"set": {COUNT: 3}}), sort_keys=False)
+@pytest.mark.parametrize("is_shared", [False, True])
+def test_a_saved_scenario_keeps_the_meaning_with_which_it_was_run(tmp_path, results, has_shifts, is_shared):
+    path, change = tmp_path / "scenario.yaml", {"set": {COUNT: 3}}
+    text = yaml.safe_dump(
+        write_scenario({}) | change if is_shared else write_scenario(change), sort_keys=False
+    )
     path.write_text(f"# Written by journeysim 1.3.0, RESULTS {results}\n{text}")
     assert bool(journeysim.load_scenario(path).options[1].journey.staff["tellers"].shifts) is has_shifts
 

@@ -26,9 +26,7 @@ class EditLog:
     """What has become of the changes to one map."""
 
     edits: list[Edit] = field(default_factory=list)
-    applied: list[Patch] = field(
-        default_factory=list
-    )  # the edits' changes, as `restate_plain_count` has them
+    applied: list[Patch] = field(default_factory=list)  # the edits' changes after `restate_plain_count`
     failed: list[Patch] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)  # of the changes that failed
 
