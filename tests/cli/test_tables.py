@@ -92,7 +92,7 @@ def test_details_begin_with_the_answer_and_fit_the_terminal(folder, details):
 @pytest.mark.slow
 def test_details_tell_levels_from_differences(details):
     assert re.search(r"\(level\) +\(difference\) +\(difference\) +\(difference\)", details)
-    level, shorter, *_ = read_row(details, "cost per success EUR: online")
+    level, shorter, *_ = read_row(details, "work cost per success EUR: online")
     # Each application takes half an hour at 60 EUR, and three in four succeed.
     assert read_number(level) == pytest.approx(30 / 0.75, rel=0.15)
     assert read_number(shorter) == pytest.approx(-read_number(level) / 2, rel=0.1)
@@ -189,7 +189,8 @@ def test_the_workbook_has_sheets_by_step_outcome_and_segment(run, tmp_path):
         ("Steps and delays", "online: check", "Staff min per day", ("online: check", "staff_min_per_day")),
         ("Outcomes", "refused", "Satisfied at end", ("refused", "satisfied_cases_fraction")),
         ("Segments", "firms", "Success rate", ("firms", "success_fraction")),
-        ("Cost per case", "=in person", "Cost per success", ("=in person", "cost_per_success")),
+        ("Cost per case", "=in person", "Work cost per success", ("=in person", "cost_per_success")),
+        ("Cost per case", "online", "Cost per success with idle time", ("online", "full_cost_per_success")),
     ):
         head, *rows = book.get_sheet_by_name(sheet, load_merged_cells=False).to_python()
         (cells,) = [cells for cells in rows if cells[:2] == ["Today", row]]

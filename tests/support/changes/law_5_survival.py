@@ -69,7 +69,7 @@ def slots(trial):
 
 def count_on_recorded_days(trial):
     count = trial.rng.randint(2, 6)
-    model = trial.load_option({"staff.people.count": count}).model
+    model = trial.load_option({"staff.people.count": {"00:00": count}}).model
     assert (found := {each for loc, each in model.items() if loc[0] == "people"}) == {count}, f"{found} work"
 
 

@@ -122,7 +122,6 @@ BY_SHIFTS = "shifts: {full: {people: 3, on: every day, break: 30 min, between: 1
         ("staff.tellers.count=+1", [(540, 2), (600, 1), (630, 2), (660, 3)]),
         ("staff.tellers.shifts.full.people=4", [(540, 2), (600, 1), (630, 2), (660, 3)]),
         ("staff.tellers.count.tue=+1", [(540, 1), (660, 2)]),
-        ("staff.tellers.count=5", [(0, 5)]),
     ],
 )
 def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
@@ -136,6 +135,17 @@ def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
     value = value if value.startswith("+") else int(value)
     (same,) = scenario_from_journey(load_journey(path).patched({setting: value})).options
     assert [step for step in same.journey.roster_on("tellers", MONDAY) if step[0] < 720] == roster
+
+
+@pytest.mark.slow
+def test_plain_count_starts_from_the_usual_number_of_the_roster_that_it_changes(path):
+    """That is 4 on the recorded days, which a scenario simulates, and 3 in the map's own shifts."""
+    text = MAP.replace("count: {09:00: 3, 10:00: 4}, serves", f"{BY_SHIFTS}, serves")
+    path.write_text(text.replace("usual: {09:00: 3, 10:00: 4}", BY_SHIFTS))
+    plain, relative = (load_scenario(path, changes=[f"staff.tellers.count={n}"]) for n in ("5", "+1"))
+    assert on_duty(plain.options[0].journey) == on_duty(relative.options[0].journey)
+    plain, relative = (load_journey(path).patched({"staff.tellers.count": n}) for n in (5, "+2"))
+    assert plain.staff == relative.staff
 
 
 @pytest.mark.slow

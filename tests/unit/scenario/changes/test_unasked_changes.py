@@ -66,9 +66,8 @@ def load(changes, remove=(), **settings):
 @pytest.mark.parametrize(
     ("typed", "effect", "line"),
     [
-        ("staff.tellers.count: 3", "with their breaks", "staff.tellers.shifts.day.people: 3"),
         ("staff.tellers.count: {09:00: 2, 15:00: 3}", "breaks", "on: every day, hours: 15:00-17:00}"),
-        ("staff.tellers: 3", "with their breaks", "staff.tellers.shifts.day.people: 3"),
+        ("staff.tellers: {count: 3}", "with their breaks", "staff.tellers.shifts.day.people: 3"),
         ("staff.tellers.shifts.day: {people: 3, on: mon-fri}", "day.break (1 h)", "day.people: 3"),
         ("staff.kiosks: {count: 3}", "staff.kiosks.kind (machine)", "staff.kiosks.count: 3"),
         ("staff.advisers.count: 2", "timetable", "staff.advisers.count: +1"),
@@ -105,6 +104,8 @@ def test_side_effect_is_reported_with_remedies_that_work(typed, effect, line):
     "typed",
     [
         "staff.tellers.count: '+1'",
+        "staff.tellers.count: 3",
+        "staff.tellers: 3",
         "staff.tellers.count.14:00: 3",
         "staff.kiosks: 3",
         "arrivals.day_factor: {mon-tue: 1.2}",
