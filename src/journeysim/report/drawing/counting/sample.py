@@ -86,6 +86,19 @@ def select_largest_branch(scenario: Scenario, option: Option) -> Option:
     return replace(option, journey=journey, days=days or option.days)
 
 
+def keep_drawn_option(scenario: Scenario, option: Option) -> Scenario:
+    """Return as much of a scenario as the picture of one option needs: that and the baseline, without NPVs.
+
+    A stopping rule needs all options, to stop where a run would.
+    """
+    if scenario.stop_rule is not None:
+        return scenario
+    options = [each for each in scenario.options if each.name in (scenario.baseline, option.name)]
+    kept = scenario.with_options("", options)
+    settings = {**kept.settings, "scenario": scenario.name}
+    return replace(kept, name=scenario.name, settings=settings, has_break_even=False, _has_npv=False)
+
+
 def has_case_sample(run: Run) -> bool:
     """Return whether a run saved its steps or can be simulated again, which custom rules prevent."""
     return _uses_saved_steps(run) or not run.has_own_rules
