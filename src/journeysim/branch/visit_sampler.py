@@ -24,9 +24,9 @@ from journeysim.branch.cases.out_of_hours import (
 from journeysim.branch.demand.channel_users import flag_channel_only_minutes
 from journeysim.branch.demand.finite_source import draw_population_arrivals
 from journeysim.branch.demand.paths import mask_visits_avoiding
-from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints
+from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints, has_unstaffed_touchpoints
 from journeysim.branch.model.day_plan import OpenDay
-from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.model.plan import BranchPlan, compile_map
 from journeysim.branch.sampling.arrivals import (
     ArrivalArrays,
     CandidateArrivals,
@@ -77,6 +77,24 @@ class VisitSampler:
         """Draw the visits in the opening hours of a batch of days, and the staff who are present."""
         arrivals = self._drop_unstaffed(plan, batch[0], self._draw_contacts(plan, batch))
         return Draws(plan, arrivals, draw_capacities(plan, batch, self.streams, self.journey), self.streams)
+
+    def admits_all(self, days: Sequence[OpenDay]) -> bool:
+        """Return whether every contact that a visit on some days leads to takes place as it is planned.
+
+        Otherwise that is decided day by day. A log's run-out ends on the first day without a case, a
+        population's visits depend on each other, and customers stay away from unstaffed touchpoints.
+        """
+        journey, market = self.journey, self.market
+        if journey.arrivals.recorded is not None or compile_map(journey).population:
+            return False
+        dates = tuple(day.date for day in days)
+        if self.baseline is not None and has_unstaffed_touchpoints(self.baseline, journey, dates):
+            return False
+        if market is None:
+            return True
+        is_holder = (market.case_holders or market.customers).is_customer
+        has_strangers = any((each.is_customer & ~is_holder).any() for each in market.guests)
+        return market.unaware_share is None and not has_strangers
 
     def draw_out_of_hours(self, plan: BranchPlan, day: OpenDay, until: int) -> list[ArrivalArrays]:
         """Draw the first contacts while the branch is closed, between a day's opening and ``until``."""

@@ -46,6 +46,13 @@ static inline void *copy_memory(const void *memory, size_t bytes) {
 #define REMOVE(list, index) \
     memmove((list).at + (index), (list).at + (index) + 1, BYTES(list, --(list).size - (index)))
 
+#define EXTEND(list, items, count)                                                    \
+    do {                                                                              \
+        RESERVE(list, (list).size + (count));                                         \
+        if ((count) > 0) memcpy((list).at + (list).size, (items), BYTES(list, count)); \
+        (list).size += (count);                                                       \
+    } while (0)
+
 /* Appends zeros until a list has `count` items. */
 #define PAD(list, count)                                                                \
     do {                                                                                \

@@ -103,11 +103,12 @@ def begin_dated_waits(
             low=low,
             high=high,
         )
-        due.append((position, contact))
+        due.append((position, contact, visit))
     due.sort(key=lambda each: each[0])
-    later = join_contacts([each for _, each in due])
-    positions = [each for each, _ in due]
-    return BegunWaits(rules, days_away, withdrawal_days, waits, later, positions)
+    later = join_contacts([each for _, each, _ in due])
+    positions = [each for each, _, _ in due]
+    origins = np.array([each for _, _, each in due], np.int64)
+    return BegunWaits(rules, days_away, withdrawal_days, waits, later, positions, origins)
 
 
 def _count_days_to_opening(journey: Journey, today: date, days: int) -> int:
