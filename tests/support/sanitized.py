@@ -13,6 +13,7 @@ import journeysim
 from journeysim import compiled
 from journeysim.scenario.loading.scenario_loader import parse_scenario
 from tests.property import (
+    test_blocks as blocks,
     test_branch_engines as engines,
     test_case_schedulers as schedulers,
     test_dated_waits as dated,
@@ -49,6 +50,8 @@ def simulate_cases() -> None:
         dated.simulate_with_gap(make_journey(dated.draw_dated_map(seed)), "compiled")
     for changes in live.CHANGES.values():
         live.simulate([make_journey(changed(live.DESK, changes))] * 2)
+    for seed in range(12):
+        blocks.score(make_journey(blocks.draw_block_map(seed)), kept=False)
 
 
 def simulate_markets() -> None:

@@ -32,7 +32,7 @@ _MAX_VISITS = 120_000
 _USUAL_STEPS = 4
 """A visit of more steps counts as several, because it is scored again after each of them."""
 _VISITS_PER_CASE_DAY = 1_000
-"""Visits that take as long to simulate as one day of a map with multi-visit cases, which runs day by day."""
+"""The visits that each day of a map with multi-visit cases counts for, besides its own."""
 _EARLIER_DAY_SHARE = 0.25
 """The work of a day that only leads up to the sampled weeks, as a share of one that is recorded."""
 _MIN_REPLICATIONS = 4
@@ -87,16 +87,18 @@ def select_largest_branch(scenario: Scenario, option: Option) -> Option:
 
 
 def keep_drawn_option(scenario: Scenario, option: Option) -> Scenario:
-    """Return as much of a scenario as the picture of one option needs: that and the baseline, without NPVs.
+    """Return as much of a scenario as the picture of one option needs: that and the baseline.
 
-    A stopping rule needs all options, to stop where a run would.
+    The baseline alone needs no NPV. A stopping rule needs all options, to stop where a run would.
     """
     if scenario.stop_rule is not None:
         return scenario
     options = [each for each in scenario.options if each.name in (scenario.baseline, option.name)]
     kept = scenario.with_options("", options)
     settings = {**kept.settings, "scenario": scenario.name}
-    return replace(kept, name=scenario.name, settings=settings, has_break_even=False, _has_npv=False)
+    return replace(
+        kept, name=scenario.name, settings=settings, has_break_even=False, _has_npv=len(options) > 1
+    )
 
 
 def has_case_sample(run: Run) -> bool:
