@@ -49,7 +49,7 @@ def begin_dated_waits(
     days_away = np.zeros_like(rules)
     withdrawal_days = np.zeros_like(rules)
     waits: list[DatedWait] = []
-    due: list[tuple[int, Contact[int]]] = []
+    due: list[tuple[int, Contact[int], int]] = []
     numbers = visits.draw_id.day_number
     for row in list_follow_up_steps(plan, steps).tolist():
         visit = steps.visit.item(row)
@@ -107,8 +107,8 @@ def begin_dated_waits(
     due.sort(key=lambda each: each[0])
     later = join_contacts([each for _, each, _ in due])
     positions = [each for each, _, _ in due]
-    origins = np.array([each for _, _, each in due], np.int64)
-    return BegunWaits(rules, days_away, withdrawal_days, waits, later, positions, origins)
+    before = np.array([each for _, _, each in due], np.int64)
+    return BegunWaits(rules, days_away, withdrawal_days, waits, later, positions, before)
 
 
 def _count_days_to_opening(journey: Journey, today: date, days: int) -> int:
