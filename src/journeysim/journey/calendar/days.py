@@ -708,6 +708,11 @@ class OpeningHours:
         return self.spans[-1][1]
 
     @property
+    def total_min(self) -> int:
+        """The minutes for which the branch is open."""
+        return sum(end - start for start, end in self.spans)
+
+    @property
     def pauses(self) -> tuple[Span, ...]:
         """The closures between the day's opening periods."""
         return tuple((closes, opens) for (_, closes), (opens, _) in pairwise(self.spans))

@@ -17,13 +17,15 @@ from journeysim.utils.units import to_ticks
 def find_hours_freed_by_closing(card: Scorecard) -> Iterator[Finding]:
     """Yield the paid hours that each option takes off the roster by opening for less time."""
     maps = (journey for option in card.definitions.values() for journey in option.branch_maps)
-    if not any(group.is_paid_whole for journey in maps for group in journey.staff.values()):
+    has_fixed_pay = any(group.is_paid_whole for journey in maps for group in journey.staff.values())
+    if not (has_fixed_pay and card.others):
         return
+    baseline = card.definitions[card.baseline.name]
+    usual_min, usual = _sum_time(baseline)
     for option in card.others:
-        before, after = card.get_definition_pair(option)
-        (usual_min, usual), (open_min, idle) = _sum_time(before), _sum_time(after)
+        open_min, idle = _sum_time(card.definitions[option.name])
         period = card.get_change_period(option)
-        scale = period.years / count_simulated_years(before)
+        scale = period.years / count_simulated_years(baseline)
         freed = {name: more for name, hours in idle.items() if (more := (hours - usual[name]) * scale) >= 1}
         if freed and open_min < usual_min:
             hours, team = Count(sum(freed.values())), tuple(map(Key, freed))
@@ -37,7 +39,7 @@ def _sum_time(option: Option) -> tuple[int, defaultdict[str, float]]:
         for day in (each.date for each in branch.days):
             journey = option.our_branches[number].on(day) if option.market else option.journey
             if (plan := plan_day(journey, day)) and (hours := journey.hours_on(day)):
-                open_min += sum(end - start for start, end in hours.spans)
+                open_min += hours.total_min
                 for (name, group), ticks in zip(journey.staff.items(), plan.unrostered_ticks, strict=False):
                     if group.is_paid_whole and group.kind == "person":
                         idle[name] += ticks / to_ticks(60)

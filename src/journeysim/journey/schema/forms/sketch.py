@@ -188,7 +188,7 @@ def _spread_over_hours(per_day: Any, hours: Any) -> float | dict[str, float] | N
         per_day = _build_adapters()[1].validate_python(per_day)
     except ValidationError:  # invalid values are reported where they are written
         return 1.0
-    open_min = {days: sum(end - start for start, end in line.spans) for days, line in lines.items() if line}
+    open_min = {days: line.total_min for days, line in lines.items() if line}
     if not isinstance(per_day, dict):
         rates = {days: 60 * per_day / minutes for days, minutes in open_min.items()}
         return rates if len(set(rates.values())) > 1 else max(rates.values(), default=0.0)
