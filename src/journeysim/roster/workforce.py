@@ -11,7 +11,7 @@ from journeysim.errors import InputError
 from journeysim.journey.yaml.scalars import parse_percentage
 from journeysim.language import _, translate_name
 from journeysim.roster.shifts import SHIFTS_FOUND, compute_headcount
-from journeysim.utils.quantities import format_amount
+from journeysim.utils.quantities import format_amount, format_percent
 
 if TYPE_CHECKING:
     from journeysim.roster.roster_problem import Staffing
@@ -57,26 +57,32 @@ def size_workforce(staffing: Staffing, hours_a_week: float, shrinkage: float) ->
     return needs
 
 
-def compute_cost_with_shrinkage(staffing: Staffing, hours_a_week: float, shrinkage: float) -> float:
-    """Return the weekly cost of all staff, with the further hours that shrinkage needs."""
-    plain, full = (size_workforce(staffing, hours_a_week, each).values() for each in (0.0, shrinkage))
-    allowance = math.fsum(each.cost for each in full) - math.fsum(each.cost for each in plain)
-    return staffing.cost_per_week(SHIFTS_FOUND) + allowance
+def _compute_cost_with_shrinkage(
+    staffing: Staffing, plain: Mapping[str, Workforce], full: Mapping[str, Workforce]
+) -> float:
+    """Return the weekly cost of all staff, given the workforce without shrinkage and with it."""
+    before, after = (math.fsum(each.cost for each in needs.values()) for needs in (plain, full))
+    return staffing.cost_per_week(SHIFTS_FOUND) + (after - before)
 
 
 def build_workforce_document(staffing: Staffing, hours_a_week: float, shrinkage: float) -> dict[str, object]:
     """Return the workforce as JSON-compatible data."""
-    plain, full = (
-        {name: each._asdict() for name, each in size_workforce(staffing, hours_a_week, share).items()}
-        for share in (0.0, shrinkage)
-    )
-    cost = compute_cost_with_shrinkage(staffing, hours_a_week, shrinkage)
+    plain = size_workforce(staffing, hours_a_week, 0.0)
+    with_shrinkage = None
+    if shrinkage:
+        full = size_workforce(staffing, hours_a_week, shrinkage)
+        cost = _compute_cost_with_shrinkage(staffing, plain, full)
+        with_shrinkage = {"share": shrinkage, "cost_per_week": cost, "workforce": _to_data(full)}
     return {
-        "people": {name: each["people"] for name, each in plain.items()},
+        "people": {name: each.people for name, each in plain.items()},
         "full_time_hours": hours_a_week,
-        "workforce": plain,
-        "shrinkage": {"share": shrinkage, "cost_per_week": cost, "workforce": full} if shrinkage else None,
+        "workforce": _to_data(plain),
+        "shrinkage": with_shrinkage,
     }
+
+
+def _to_data(needs: Mapping[str, Workforce]) -> dict[str, dict[str, float]]:
+    return {name: each._asdict() for name, each in needs.items()}
 
 
 def describe_headcounts(needs: Mapping[str, Workforce], hours_a_week: float) -> Iterator[str]:
@@ -100,7 +106,8 @@ def describe_shrinkage(staffing: Staffing, hours_a_week: float, shrinkage: float
     needs = size_workforce(staffing, hours_a_week, shrinkage)
     yield _("with {share} of paid time for leave, sickness and training:").format(share=_show(shrinkage))
     yield from describe_headcounts(needs, hours_a_week)
-    if cost := compute_cost_with_shrinkage(staffing, hours_a_week, shrinkage):
+    plain = size_workforce(staffing, hours_a_week, 0.0)
+    if cost := _compute_cost_with_shrinkage(staffing, plain, needs):
         amount = format_amount(round(cost, 0), staffing.journey.currency)
         yield _("all staff then cost {amount} a week").format(amount=amount)
     if any(shift.has_break for roster in staffing.rosters.values() for shift in roster):
@@ -114,4 +121,4 @@ def describe_shrinkage(staffing: Staffing, hours_a_week: float, shrinkage: float
 
 
 def _show(share: float) -> str:
-    return f"{100 * share:g}%"
+    return format_percent(share, digits=6)
